@@ -24,6 +24,8 @@ class BuildsSoak {
             "IMAGE_PRUNE_ALL BUILD_CHANGE CRASH",
             // Only the worker has the service's build, until it comes back.
             "DRAIN SYSTEM_PRUNE_ALL BUILD_SAME DEPLOY DRAIN SYSTEM_PRUNE_ALL DRAIN",
+            // A build that has come back is built again from the cache.
+            "DRAIN BUILD_CHANGE DEPLOY IMAGE_PRUNE_ALL DRAIN ROLLBACK BUILD_SAME DEPLOY",
             // The previous build is gone.
             "BUILD_CHANGE DEPLOY SYSTEM_PRUNE_ALL ROLLBACK");
     private static final int SEEDS = 3;

@@ -284,7 +284,7 @@ public final class DockerImages {
             if (foreign.isPresent()) {
                 return refused(image, foreign.get());
             }
-            keep(name(image), new ReceivedImages.Entry(digest, loaded.group(1)), archive.chain());
+            keep(image, new ReceivedImages.Entry(digest, loaded.group(1)), archive.chain());
             return new EngineAnswer.Done();
         }
         if (hasDigest(image)) {
@@ -300,18 +300,21 @@ public final class DockerImages {
                 "cannot load image " + name(image) + " from another node: " + why);
     }
 
-    /// Records and names a loaded image, and drops the records of images that were removed.
-    private void keep(String name, ReceivedImages.Entry loaded, byte[] chain) throws IOException {
+    /// Records and names a loaded image, and drops the records of images that were removed. A
+    /// build of this node that has come back gets only its hold, so that its tag always comes from
+    /// the user: a build from the cache has the same id, and leaves no other trace.
+    private void keep(String image, ReceivedImages.Entry loaded, byte[] chain) throws IOException {
         for (ReceivedImages.Entry old : received.all()) {
             if (api.ask(path(old.id()) + "/json").status() == 404) {
                 received.remove(old);
             }
         }
         received.add(loaded, chain);
-        if (origins().own(name).isEmpty()) {
-            tag(loaded.id(), name);
+        if (hasDigest(image) && origins().isBuild(loaded.id())) {
+            holds.hold(loaded.id());
+        } else if (origins().own(name(image)).isEmpty()) {
+            tag(loaded.id(), name(image));
         }
-        origins().onReceived(loaded.id());
     }
 
     /// Gives an image a name, which any other image loses. The engine's refusal is ignored: a task

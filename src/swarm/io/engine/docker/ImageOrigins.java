@@ -21,8 +21,6 @@ public final class ImageOrigins {
     private static final Timeouts REGISTRY = new Timeouts(2_000, 5_000, 5_000);
     /// The containerd store adds it to an image that was pulled or pushed.
     private static final String SOURCE = "\"containerd.io/distribution.source.";
-    /// When the user has named an image that came from another node.
-    private static final Instant NEVER = Instant.EPOCH.minusSeconds(1);
 
     /// An image that was built or pulled on this machine. `namedAt` is when it got its name here,
     /// and `digests` are those that the engine lists for it.
@@ -40,30 +38,20 @@ public final class ImageOrigins {
     }
 
     /// Returns the engine's image; empty if it has none, or the image came from another node. A
-    /// build that has come back counts once it gets a tag again, as from a build with a cache.
+    /// build of this node that has come back is its own again.
     public Optional<Own> own(String image) throws IOException {
         Optional<Json.Obj> found = images.inspect(image);
         if (found.isEmpty()) {
             return Optional.empty();
         }
         String id = found.get().str("Id");
-        Instant named = received.namedAt(id, taggedAt(found.get()));
-        if (received.hasId(id) && (!isBuild(id) || named.equals(NEVER))) {
+        if (received.hasId(id) && !isBuild(id)) {
             return Optional.empty();
         }
+        Instant named = received.namedAt(id, taggedAt(found.get()));
         return found.map(here -> new Own(id, named,
                 here.str("Os"), here.str("Architecture"), here.num("Size"),
                 here.arr("RepoDigests").stream().map(Json::asStr).toList()));
-    }
-
-    /// Holds an image from another node if it is a build of this one, and records that its tags do
-    /// not come from the user.
-    void onReceived(String id) throws IOException {
-        Optional<Json.Obj> build = isBuild(id) ? images.inspect(id) : Optional.empty();
-        if (build.isPresent()) {
-            received.addNamedAt(id, taggedAt(build.get()), NEVER);
-            images.holds().hold(id);
-        }
     }
 
     /// Returns when the engine last gave an image any tag.
