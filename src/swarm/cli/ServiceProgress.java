@@ -83,7 +83,7 @@ final class ServiceProgress {
             show("rollback", message);
         }
         showCounts(deployment.counts());
-        if (deployment.isStuck()) {
+        if (deployment.isStuck() && !reading.goesOnElsewhere()) {
             throw CommandException.of(reading.failureText(context));
         }
         deployment.failure().ifPresent(failure -> {
@@ -104,7 +104,8 @@ final class ServiceProgress {
     /// Counts the monitoring time down. Returns whether the service has converged.
     private boolean verify(ServiceReading reading, String name, long now) {
         Deployment deployment = reading.deployment();
-        if (!deployment.hasAllTasks()) {
+        boolean othersRun = reading.goesOnElsewhere() && deployment.counts().others().isEmpty();
+        if (!deployment.hasAllTasks() && !othersRun) {
             stableAt = Long.MAX_VALUE;
             if (lines.containsKey("verify")) {
                 show("verify", "Detected task failure");

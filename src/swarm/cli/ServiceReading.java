@@ -28,6 +28,13 @@ record ServiceReading(Service service, Deployment deployment) {
         return service.spec().name();
     }
 
+    /// Returns whether a global service has given up on some nodes, but has tasks on others.
+    boolean goesOnElsewhere() {
+        Deployment.Counts counts = deployment.counts();
+        return deployment.stage() == Deployment.Stage.GIVEN_UP && service.isGlobal()
+                && !service.isJob() && (counts.running() > 0 || !counts.others().isEmpty());
+    }
+
     /// Returns the command that shows the output of the service's tasks.
     String logsCommand(CommandContext context) {
         return context.environment.program() + " service logs " + name();

@@ -47,6 +47,15 @@ class DeploymentTest {
                 + "--name " + name + " " + flagsAndImage);
     }
 
+    @Test
+    void updateOfAGlobalServiceEndsWellThoughOneNodeHasGivenUp() {
+        start("--mode global --restart-condition none v1");
+        Task dead = site.leader.view.tasks().getFirst();
+        site.leader.report(dead, TaskState.FAILED);
+        assertShows(0, UPDATE + "--label-add a=1 web", "1 out of 2 tasks", "converged");
+        assertShows(1, "service wait web", "no restart attempt left");
+    }
+
     /// Makes the swarm answer with 503 in these seconds of the test, and elects a leader after.
     private void loseLeader(long from, long to) {
         String request = "GET /services/" + site.leader.view.services().getFirst().key();
