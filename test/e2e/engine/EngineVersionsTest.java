@@ -81,6 +81,32 @@ class EngineVersionsTest {
                 request);
     }
 
+    /// Both builds have the same content for this platform. Engines list manifests since 1.47.
+    @ParameterizedTest
+    @CsvSource({"'', '', 1", "amd64, amd64, 1", "amd64, amd64 arm64, 0"})
+    void tagGoesBackToAnEqualBuildUnlessItsPlatformsDiffer(String recorded, String tagged,
+            int moves) throws IOException {
+        String other = "sha256:" + "b".repeat(64);
+        report(recorded.isEmpty() ? "1.45" : "1.47");
+        fake.json("GET /images/json", 200,
+                "[" + listed(ID, recorded) + "," + listed(other, tagged) + "]");
+        fake.json("GET /images/app:1/json", 200, "{\"Id\":\"" + other + "\"}");
+        fake.json("GET /images/" + other, 200, "{\"Id\":\"" + other + "\"}");
+        fake.json("GET /images/", 200, "{\"Id\":\"" + ID + "\"}");
+        fake.json("GET /containers/json", 200, "[]");
+        fake.json("POST /images/", 201, "");
+        engine.images().origins().rememberBuild(ID);
+        engine.images().origins().giveTagBack("app:1@" + ID);
+        assertEquals(moves, requests("/tag?repo=app").size(), fake.requests().toString());
+    }
+
+    /// Returns an image of the engine's list, with an attestation that differs from all others.
+    private static String listed(String id, String manifests) {
+        return "{'Id':'%s','Manifests':[%s]}".formatted(id, manifests.isEmpty() ? ""
+                : manifests.replace(" ", ",").replaceAll("\\w+", "{'Kind':'image','ID':'$0'}")
+                        + ",{'Kind':'attestation','ID':'" + id + "'}").replace('\'', '"');
+    }
+
     @ParameterizedTest
     @CsvSource({"1.43, false", "1.44, true"})
     void createNamesAllNetworksIfTheEngineTakesSeveral(String version, boolean atOnce) {

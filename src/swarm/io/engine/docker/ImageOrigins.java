@@ -90,10 +90,27 @@ public final class ImageOrigins {
         }
         Optional<Own> other =
                 own(named.withoutDigest()).filter(tagged -> !tagged.id().equals(named.digest()));
-        boolean isEqual = other.isPresent() && sameContent(image, other.get().id());
-        if (isEqual && !isDeletedBuild(image) && !runs(other.get()) && built(other.get())) {
+        boolean isEqual = other.isPresent() && sameContent(image, other.get().id())
+                && !isDeletedBuild(image) && samePlatforms(named.digest(), other.get().id());
+        boolean mayMove = isEqual && !runs(other.get()) && built(other.get());
+        // `built` may have read the whole image, and a changed build may have taken the tag since.
+        if (mayMove && own(named.withoutDigest()).equals(other)) {
             images.tag(named.digest(), named.withoutDigest());
         }
+    }
+
+    /// Whether two images have the same manifests, apart from attestations. An inspection shows
+    /// only one platform. Engines before 27.2 list no manifests, nor does the classic store.
+    private boolean samePlatforms(String id, String other) throws IOException {
+        List<Json> listed = api.ask("/images/json?manifests=1").found().asArr();
+        return manifests(listed, id).equals(manifests(listed, other));
+    }
+
+    private static List<String> manifests(List<Json> listed, String id) {
+        return listed.stream().filter(image -> image.asObj().str("Id").equals(id))
+                .flatMap(image -> image.asObj().arr("Manifests").stream()).map(Json::asObj)
+                .filter(manifest -> manifest.str("Kind").equals("image"))
+                .map(manifest -> manifest.str("ID")).sorted().toList();
     }
 
     private boolean runs(Own image) throws IOException {
