@@ -44,6 +44,7 @@ final class BuildSweeps implements AutoCloseable {
     private void run(DockerImages images) {
         BuildKeeper keeper = new BuildKeeper(images, this::latestView);
         long due = Time.now() + PERIOD_MS;
+        boolean mayHaveHolds = true;
         for (images.holds().awaitPrune(due); !thread.isShutdown(); images.holds().awaitPrune(due)) {
             boolean isDue = Time.now() >= due;
             Optional<View> view = current.get().map(LocalManager::view);
@@ -52,7 +53,10 @@ final class BuildSweeps implements AutoCloseable {
                     keeper.sweep(view.get());
                 } else if (view.isPresent()) {
                     keeper.holdRunning(view.get(), self.state().node());
+                } else if (mayHaveHolds) {
+                    images.holds().releaseAllThatStay();
                 }
+                mayHaveHolds = view.isPresent();
             } catch (IOException e) {
                 self.host.log().warnRateLimited("cannot hold or release a built image", e);
             }

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import sim.TestObjects;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
 import swarm.core.store.View;
 import swarm.http.Endpoint;
 import swarm.io.engine.docker.DockerEngine;
@@ -146,14 +149,33 @@ class BuildKeeperSlow {
             classic.docker("system", "prune", "-f").ok();
             assertTrue(adapter.images().inspect(previous).isPresent());
 
+            assertOnlyAPruneDeletesAnUnusedBuild(classic, adapter, previous, current);
+
+            adapter.images().holds().hold(current);
             classic.docker("create", "app").ok();
             classic.docker("image", "prune", "-af").ok();
             assertEquals(current, classic.docker("images", "-q", "--no-trunc", "app").text());
         }
     }
 
+    /// Only an ended task names `old`. In the end the node is no longer a manager.
+    private void assertOnlyAPruneDeletesAnUnusedBuild(TestEngine classic, DockerEngine adapter,
+            String old, String current) throws IOException {
+        leader.service("app", spec("app:latest@" + current));
+        Task task = TestObjects.task("ended", leader.node("one").text());
+        leader.write(new Change.Create(task.withSpec(spec("app:latest@" + old).taskTemplate())
+                .withStatus(task.status().reached(Instant.EPOCH, TaskState.SHUTDOWN))));
+        BuildKeeper sweeps = new BuildKeeper(adapter.images(), () -> Optional.of(leader.view));
+        sweeps.sweep(leader.view);
+        sweeps.sweep(leader.view);
+        assertEquals("[]", classic.docker("inspect", "-f", "{{.RepoTags}}", old).ok().text());
+        assertEquals(List.of(current), adapter.images().holds().all());
+        adapter.images().holds().releaseAllThatStay();
+        assertEquals(List.of(), adapter.images().holds().all());
+    }
+
     private static String hold(String build) {
-        return "0.invalid/swarm-held:" + shortId(build);
+        return "0-0.invalid/swarm-held:" + shortId(build);
     }
 
     private static String shortId(String build) {

@@ -28,9 +28,9 @@ import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
 
 /// What past memberships have left in the engine: the containers of tasks, users' containers on
-/// the swarm's networks, and with them the bridges and their tunnels and rules. They are recorded
-/// in a file before a membership ends, and removed as soon as the engine answers, also by a later
-/// daemon.
+/// the swarm's networks, with them the bridges and their tunnels and rules, and holds of builds.
+/// They are recorded in a file before a membership ends, and removed as soon as the engine answers,
+/// also by a later daemon.
 ///
 /// Threads: `Lifecycle` calls it; a thread of its own repeats a removal that has failed.
 public final class Leftovers implements AutoCloseable {
@@ -133,6 +133,9 @@ public final class Leftovers implements AutoCloseable {
                 removeTasks();
             }
             cleanKernel();
+            if (docker.isPresent() && left.kernel().isPresent()) {
+                docker.get().images().holds().releaseAllThatStay();
+            }
             set(FileContent.NONE);
             return Optional.empty();
         } catch (IOException e) {

@@ -16,7 +16,8 @@ import swarm.core.store.View;
 import swarm.io.engine.docker.DockerImages;
 
 /// Holds the builds of this manager that the swarm names, and releases the others. A build is named
-/// by the spec or the previous spec of a service, and by its tasks.
+/// by the spec or the previous spec of a service, and by its tasks. Ended tasks count only where a
+/// release would delete the build; elsewhere a prune is to free its space.
 ///
 /// A release may delete the only copy of an image. So it needs a view with every acknowledged
 /// write, and happens only at the second sweep: a build is held before its service is written.
@@ -78,15 +79,17 @@ public final class BuildKeeper {
         }
     }
 
-    private Set<String> named(View view) {
+    private Set<String> named(View view) throws IOException {
         if (view.index() != namedAt) {
+            boolean historyCounts = images.holds().releaseDeletes();
             namedAt = view.index();
             named = new TreeSet<>();
             for (Service service : view.services()) {
                 add(service.spec().taskTemplate());
                 service.previousSpec().ifPresent(previous -> add(previous.taskTemplate()));
             }
-            view.tasks().forEach(task -> add(task.spec()));
+            view.tasks().stream().filter(task -> historyCounts || !task.state().terminal())
+                    .forEach(task -> add(task.spec()));
         }
         return named;
     }

@@ -132,6 +132,13 @@ public final class DockerApi {
         }
     }
 
+    /// Whether the engine keeps its images in containerd, by its last description.
+    boolean hasContainerdStore() throws IOException {
+        Optional<EngineResponse> last = info;
+        return (last.isPresent() ? last.get() : info()).object("ServerVersion").arr("DriverStatus")
+                .stream().anyMatch(row -> row.text().contains("io.containerd.snapshotter"));
+    }
+
     /// Sends a query as it is. Without a version the engine answers in its newest.
     EngineResponse get(String target) throws IOException {
         return EngineResponse.by(

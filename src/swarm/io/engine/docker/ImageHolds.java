@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import swarm.core.model.Ids;
+import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.http.Timeouts;
 import swarm.json.Json;
@@ -22,9 +23,10 @@ import swarm.runtime.Time;
 /// So the earlier time is recorded for [ImageOrigins#own].
 public final class ImageHolds {
     /// No registry can have this host name (RFC 2606 §2).
-    private static final String REPOSITORY = "0.invalid/swarm-held";
+    private static final String REPOSITORY = "0-0.invalid/swarm-held";
     /// The name until version 0.9.0, for which a prune removed most tags of users.
     private static final String FORMER_REPOSITORY = "swarm-held";
+    private static final int EMPTY_TAR_BYTES = 1_024;
     private static final Timeouts CALL = new Timeouts(2_000, 30_000, 10_000);
 
     private final DockerApi api;
@@ -57,10 +59,30 @@ public final class ImageHolds {
         }
     }
 
-    /// Removes the hold, and with it an image that has no other tag. The engine refuses that while
-    /// a container has the image, which then remains held.
+    /// Whether a release deletes a build without another tag, as BuildKit would have done.
+    public boolean releaseDeletes() throws IOException {
+        return api.hasContainerdStore();
+    }
+
+    /// Removes a hold. The engine refuses to delete an image that a container has, which then
+    /// remains held. In the classic store the image stays until a prune: an empty one first takes
+    /// the hold's name, and is deleted in its place.
     public synchronized void release(String id) throws IOException {
+        if (!releaseDeletes()) {
+            EngineResponse.by(api.send(CALL, "POST", "/images/create?fromSrc=-&repo="
+                    + Request.escaped(REPOSITORY) + "&tag=" + tag(id), Headers.NONE,
+                    new byte[EMPTY_TAR_BYTES])).expect(200);
+        }
         untag(REPOSITORY, id);
+    }
+
+    /// Removes all holds if that deletes nothing. Only a manager knows which builds are needed.
+    public void releaseAllThatStay() throws IOException {
+        if (!files.builds().isEmpty() && !releaseDeletes()) {
+            for (String id : all()) {
+                release(id);
+            }
+        }
     }
 
     /// Gives the holds of earlier versions their present name.
