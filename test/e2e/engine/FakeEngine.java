@@ -22,7 +22,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// produces errors that a real engine cannot be made to produce on demand.
 ///
 /// A response is the bytes on the wire. After a response that ends with `HANG` the connection stays
-/// open and silent; otherwise it is closed.
+/// open and silent; otherwise it is closed. Its threads are not virtual, because other tests in the
+/// same JVM may keep all carriers busy.
 final class FakeEngine implements AutoCloseable {
     static final String HANG = "<hang>";
 
@@ -40,7 +41,7 @@ final class FakeEngine implements AutoCloseable {
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         server.bind(UnixDomainSocketAddress.of(socket));
         answer("GET /_ping", "HTTP/1.1 200 OK\r\nApi-Version: 1.41\r\nContent-Length: 2\r\n\r\nOK");
-        Thread.ofVirtual().name("fake-engine").start(this::accept);
+        Thread.ofPlatform().daemon().name("fake-engine").start(this::accept);
     }
 
     String host() {
@@ -90,7 +91,7 @@ final class FakeEngine implements AutoCloseable {
             while (true) {
                 SocketChannel connection = server.accept();
                 connections.add(connection);
-                Thread.ofVirtual().name("fake-connection").start(() -> serve(connection));
+                Thread.ofPlatform().daemon().name("fake-connection").start(() -> serve(connection));
             }
         } catch (IOException closed) {
             requests.add("closed");
