@@ -99,11 +99,13 @@ public final class ImageOrigins {
         }
     }
 
-    /// Whether two images have the same manifests, apart from attestations. An inspection shows
-    /// only one platform. Engines before 27.2 list no manifests, nor does the classic store.
+    /// Whether two images have one platform each, or else the same manifests: an inspection shows
+    /// only one. Engines before 27.2 list no manifests, nor does the classic store.
     private boolean samePlatforms(String id, String other) throws IOException {
         List<Json> listed = api.ask("/images/json?manifests=1").found().asArr();
-        return manifests(listed, id).equals(manifests(listed, other));
+        List<String> own = manifests(listed, id);
+        List<String> others = manifests(listed, other);
+        return own.size() <= 1 && others.size() <= 1 || own.equals(others);
     }
 
     private static List<String> manifests(List<Json> listed, String id) {
