@@ -9,16 +9,26 @@
 # end, or with a newer jar, which upgrades one host after the other.
 set -eu
 [ $# -ge 2 ] || { echo "usage: $0 ADDRESS HOST..., with the first host's address" >&2; exit 2; }
-address=$1 first=$2 jar=$(dirname "$0")/../swarm.jar
+address=$1 jar=$(dirname "$0")/../swarm.jar
 shift
 [ -e "$jar" ] || { echo "swarm.jar is missing; run make" >&2; exit 1; }
 
 member='test -e /var/lib/swarm/node.json'
+sudo="\$([ \$(id -u) = 0 ] || echo sudo -n)"
+
+# A host without a user gets the one that ssh chooses, or root if that one cannot become root.
+for host; do
+    shift
+    [ "${host#*@}" != "$host" ] \
+        || ssh -n -o PasswordAuthentication=no "$host" "$sudo true" 2>/dev/null || host=root@$host
+    set -- "$@" "$host"
+done
+first=$1
 
 # on HOST COMMAND: runs the command there as root. Some systems' sudo lacks /usr/local/bin.
 on() {
     # shellcheck disable=SC2029 # the command is to be expanded here
-    ssh "$1" "\$([ \$(id -u) = 0 ] || echo sudo -n) sh -c 'PATH=\$PATH:/usr/local/bin; $2'"
+    ssh "$1" "$sudo sh -c 'PATH=\$PATH:/usr/local/bin; $2'"
 }
 
 # enter HOST ROLE: joins the host. One that has joined before may have to be promoted.
