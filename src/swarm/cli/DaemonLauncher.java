@@ -90,6 +90,15 @@ final class DaemonLauncher {
         }
     }
 
+    /// Returns [SystemdUnit#warningAbout]. A warning is not worth a failure of the command.
+    static Optional<String> warningAboutUnit(GlobalFlags global) {
+        try {
+            return SystemdUnit.warningAbout(global);
+        } catch (IOException | InterruptedException unknown) {
+            return Optional.empty();
+        }
+    }
+
     private static Duration processorTime(Process process) {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }

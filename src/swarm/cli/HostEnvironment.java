@@ -334,6 +334,7 @@ final class HostEnvironment implements Environment {
             return false;
         }
         requireLinux();
+        DaemonLauncher.warningAboutUnit(global).ifPresent(warning -> printError(warning + "\n"));
         try (Wait _ = waitFor("the daemon to start")) {
             return DaemonLauncher.start(global, global.standard(this));
         }

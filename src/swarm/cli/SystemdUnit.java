@@ -3,7 +3,11 @@ package swarm.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import swarm.cli.command.GlobalFlags;
 
 /// The systemd unit that runs this host's daemon, if swarm is installed.
 ///
@@ -17,6 +21,7 @@ final class SystemdUnit {
     static final String NOTIFY_SOCKET = "NOTIFY_SOCKET";
     /// The variable that systemd sets for the processes of any unit.
     static final String INVOCATION_ID = "INVOCATION_ID";
+    private static final Path SETTINGS = Path.of("/etc/default/swarm");
     /// Becomes the command that follows, in a control group of its own.
     private static final String SCOPE = "systemd-run --scope --quiet --collect --description=swarm";
 
@@ -36,6 +41,32 @@ final class SystemdUnit {
                 && Files.readString(Path.of("/proc/self/cgroup")).contains("/user.slice/");
         return inSession && run("sh", "-c", SCOPE + " true") ? List.of(SCOPE.split(" "))
                 : List.of();
+    }
+
+    /// Returns a warning if the unit is enabled, and lacks options that a command has for the host's
+    /// daemon. The unit's daemon ignores them, now or after the next boot.
+    static Optional<String> warningAbout(GlobalFlags global)
+            throws IOException, InterruptedException {
+        if (!isBooted() || !global.text("host").equals("unix:///run/swarm.sock")) {
+            return Optional.empty();
+        }
+        List<String> lines = new ArrayList<>();
+        for (String name : List.of("data-dir", "engine", "group", "hostname")) {
+            if (!global.text(name).isEmpty()) {
+                lines.add("SWARM_" + name.toUpperCase(Locale.ROOT).replace('-', '_') + "="
+                        + global.text(name));
+            }
+        }
+        lines.removeAll(List.of("SWARM_DATA_DIR=/var/lib/swarm", "SWARM_ENGINE=docker"));
+        if (!lines.isEmpty() && Files.isReadable(SETTINGS)) {
+            Files.readAllLines(SETTINGS)
+                    .forEach(line -> lines.remove(line.replaceAll("['\"]", "").strip()));
+        }
+        return lines.isEmpty() || !run("systemctl", "--quiet", "is-enabled", NAME)
+                ? Optional.empty()
+                : Optional.of("Warning: " + NAME + " runs the daemon without this command's "
+                        + "options; add " + String.join(" and ", lines) + " to " + SETTINGS
+                        + ", and run `systemctl restart swarm`.");
     }
 
     private static boolean isBooted() {
