@@ -19,7 +19,21 @@ java_outlasts_a_boot() {
     case $java_home in /tmp/* | /var/tmp/* | /run/* | /dev/shm/*) is_bundled ;; esac
 }
 
+# Prints a link to the Java's home, or else the home. An update points such a link to the new Java.
+lasting_java_home() {
+    for home in /usr/lib/jvm/* /opt/* "${java_home%/*}"/*; do
+        # shellcheck disable=SC3013 # POSIX has -ef since 2024
+        if [ -L "$home" ] && [ "$home" -ef "$java_home" ]; then
+            printf '%s\n' "$home"
+            return
+        fi
+    done
+    printf '%s\n' "$java_home"
+}
+
 has_this_jar() { cmp -s "$JAR" "$DESTDIR$PREFIX/lib/swarm/swarm.jar"; }
+
+has_this_java() { ! is_bundled || diff -r "$java_home" "$PREFIX/lib/swarm/java" >/dev/null 2>&1; }
 
 run_java() { "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@"; }
 
@@ -58,7 +72,9 @@ add_caches() {
 # Adds the launcher, and what it needs to find Java.
 add_launcher() {
     if is_bundled; then
-        cp -RPp "$java_home" "$tree/lib/swarm/java"
+        # Any user may have unpacked the bundle, and with any umask.
+        cp -RP "$java_home" "$tree/lib/swarm/java"
+        chmod -R go+rX "$tree/lib/swarm/java"
         feature=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$java_home/release")
         echo "JDK=\$lib/java feature=$feature" > "$tree/lib/swarm/jdk.sh"
         # shellcheck disable=SC2016 # a bundle finds its files wherever it is unpacked
@@ -66,7 +82,7 @@ add_launcher() {
     else
         cat "$here/jdk.sh" > "$tree/lib/swarm/jdk.sh"
         if [ -z "$DESTDIR" ] && java_outlasts_a_boot; then
-            printf '%s\n' "$java_home" > "$tree/lib/swarm/java-home"
+            lasting_java_home > "$tree/lib/swarm/java-home"
         fi
         fill_in swarm.sh "$PREFIX/lib/swarm" > "$tree/bin/swarm"
     fi

@@ -36,12 +36,22 @@ find_unit() {
     [ -e "$unit_prefix/lib/swarm/swarm.jar" ] || unit_prefix=
 }
 
+# Whether the jar is that of an installation by make below another PREFIX.
+is_other_installation() {
+    # shellcheck disable=SC3013 # POSIX has -ef since 2024
+    ! is_bundled && [ -e "${JAR%/*}/jdk.sh" ] && [ ! "$JAR" -ef "$PREFIX/lib/swarm/swarm.jar" ]
+}
+
 # Chooses the installation that systemd starts, or else the one in /usr/local.
 choose_installation() {
+    # The `swarm` on the path is not that of a new bundle.
+    ! is_bundled || PROGRAM=${java_home%/lib/swarm/java}/bin/swarm
     [ "$(id -u)" = 0 ] || fail "permission denied; run \`sudo $PROGRAM $action\`"
     ! has_systemd || systemctl daemon-reload
     find_unit
     DESTDIR='' PREFIX=${unit_prefix:-/usr/local}
+    ! is_other_installation || fail "this command belongs to ${JAR%/lib/swarm/swarm.jar}, which" \
+        "systemd does not start; run \`make $action PREFIX=${JAR%/lib/swarm/swarm.jar}\` in a clone"
     UNITDIR=$PREFIX/lib/systemd/system
     # If both files exist, the one that systemd uses is the administrator's copy.
     [ -z "$unit_prefix" ] || [ -e "$UNITDIR/swarm.service" ] || UNITDIR=${unit%/*}
@@ -53,11 +63,12 @@ install_and_start() {
     java_outlasts_a_boot \
         || fail "the Java in $java_home may be gone after a boot; move it to /opt, and try again"
     find_daemon
+    [ -n "$pid" ] || warn_of_users_daemons
     if has_systemd; then
         refuse_other_unit
         refuse_lost_settings
         # Before the slow part, which the user can interrupt without harm.
-        { is_current && has_this_jar; } || warn_of_restart
+        { is_current && has_this_jar && has_this_java; } || warn_of_restart
     fi
     copy_files
     if has_systemd; then start_unit; else name_command; fi

@@ -97,9 +97,19 @@ find_daemon() {
 
 is_in_unit() { has_systemd && [ "$pid" = "$(unit_property MainPID)" ]; }
 
-# Whether the unit's daemon runs from the jar that is installed now. Java keeps its jar open.
+# Whether the daemon has each option of the command.
+has_options() {
+    for name in $settings; do
+        case $(option "$name") in '' | "$(daemon_setting "$name")") ;; *) return 1 ;; esac
+    done
+}
+
+# Whether the unit's daemon has the options, and runs from the jar and the bundled Java that are
+# installed now. Java keeps its jar open.
 is_current() {
-    is_in_unit || return
+    is_in_unit && has_options || return
+    # shellcheck disable=SC3013
+    ! is_bundled || [ "/proc/$pid/exe" -ef "$PREFIX/lib/swarm/java/bin/java" ] || return
     for file in "/proc/$pid/fd"/*; do
         # shellcheck disable=SC3013
         [ ! "$file" -ef "$PREFIX/lib/swarm/swarm.jar" ] || return 0
@@ -160,6 +170,20 @@ warn_of_restart() {
     [ -t 2 ] || return 0
     echo "Press Ctrl-C within $warning_s seconds to change nothing." >&2
     sleep $warning_s
+}
+
+# A node that another user runs is not taken over, and has the port that root's would need.
+warn_of_users_daemons() {
+    for other in $(possible_daemons); do
+        user=$(stat -c %U "/proc/$other" 2>/dev/null) || continue
+        # shellcheck disable=SC3013 # POSIX has -ef since 2024
+        if [ "$user" != root ] && [ "/proc/$other/root" -ef / ] \
+            && grep -qsa 'swarm.*\.jar' "/proc/$other/cmdline"; then
+            echo "Warning: the daemon of user $user is another node, and will not start at boot." \
+                "To replace it, run \`swarm leave\` as that user first." >&2
+            return
+        fi
+    done
 }
 
 # Names the daemons that still run from the removed jar. A bundle's launcher has the second path.

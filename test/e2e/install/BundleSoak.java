@@ -62,7 +62,9 @@ class BundleSoak {
                 swarm/bin/swarm service create --name web x sleep 1d
                 pidof sleep
                 : 'without systemd it installs its Java too, and names the command'
+                chown -R 12345 swarm
                 TMPDIR=/nonexistent swarm/bin/swarm install > /installed
+                [ -z "$(find /usr/local -user 12345)" ]
                 grep -Fx '    env SWARM_ENGINE=process /usr/local/bin/swarm daemon' /installed
                 rm -r swarm
                 /usr/local/bin/swarm node ls

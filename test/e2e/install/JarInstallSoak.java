@@ -62,6 +62,34 @@ class JarInstallSoak {
             """);
     }
 
+    @Test
+    void optionsThatTheUnitLacksAreNamedAndThenApplied() throws IOException {
+        runAfter(HOST + INSTALLED, """
+            swarm init --engine process --hostname two --advertise-addr 127.0.0.1 2> warned
+            grep -F 'add SWARM_HOSTNAME=two to /etc/default/swarm' warned
+            echo SWARM_HOSTNAME=two >> /etc/default/swarm
+            old=$(main)
+            java -jar swarm.jar --hostname two install
+            [ "$old" != "$(main)" ]
+            """);
+    }
+
+    @Test
+    void otherInstallationsAndUsersAreLeftAlone() throws IOException {
+        runAfter(HOST, """
+            chmod 755 /root && chmod 644 swarm.jar && chmod 1777 /tmp
+            setpriv --reuid nobody env HOME=/tmp java -jar swarm.jar --engine none init \\
+                    --advertise-addr 127.0.0.1
+            echo SWARM_ENGINE=process > /etc/default/swarm
+            java -jar swarm.jar install 2> warned
+            grep -F 'the daemon of user nobody is another node' warned
+            make -C '%s' install PREFIX=/srv/other
+            refused /srv/other/bin/swarm uninstall
+            grep -F 'make uninstall PREFIX=/srv/other' refusal
+            [ -e /usr/local/bin/swarm ]
+            """.formatted(InstallSlow.ROOT));
+    }
+
     /// The scope stands for a login session, which logind stops at the logout.
     @Test
     void daemonOfThePlainJarOutlastsALogout() throws IOException {
