@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
 import swarm.net.dns.DnsServer;
 import swarm.net.kernel.Overlay;
+import swarm.runtime.IoAction;
 
 /// What the kernel gets for the swarm's networks. The test makes the bridges in place of an engine.
 class OverlayKernelSlow {
@@ -181,16 +183,9 @@ class OverlayKernelSlow {
         apply(front, back);
         TreeSet<Long> runs = new TreeSet<>();
         for (int address = 13; address <= 15; address++) {
-            Path file = dir.resolve(address + ".jfr");
-            try (Recording recording = new Recording()) {
-                recording.enable("jdk.ProcessStart");
-                recording.start();
-                replaceRemoteTasks(address);
-                recording.dump(file);
-            }
-            runs.add(RecordingFile.readAllEvents(file).stream()
-                    .filter(event -> event.getString("command").contains("iptables-restore"))
-                    .count());
+            int next = address;
+            runs.add(programsDuring(dir.resolve("" + address), () -> replaceRemoteTasks(next))
+                    .stream().filter(start -> start.contains("iptables-restore")).count());
         }
         assertEquals(1, runs.first());
         String rules = run("iptables -t nat -S");
@@ -309,7 +304,8 @@ class OverlayKernelSlow {
                 List.of(NetworkTable.of(network, List.of(task(network, 1, 11, 1)))));
     }
 
-    @Test void checkOfAnIntactKernelStartsOneProcess(@TempDir Path dir) throws IOException {
+    @Test void checkOfAnIntactKernelNeitherForksTheJvmNorWritesRules(@TempDir Path dir)
+            throws IOException {
         overlay.set(withPort(false), () -> { });
         overlay.awaitApplied();
         check();
@@ -319,12 +315,31 @@ class OverlayKernelSlow {
             check();
             recording.dump(dir.resolve("starts.jfr"));
         }
-        // A pass for the name server's probe may have listed the interfaces too.
-        List<String> programs = RecordingFile.readAllEvents(dir.resolve("starts.jfr")).stream()
-                .filter(start -> "networks".equals(start.getThread().getJavaName()))
-                .map(start -> start.getString("command"))
-                .filter(command -> !command.endsWith("ip -d -o -batch -")).distinct().toList();
-        assertEquals(1, programs.size(), programs.toString());
+        assertEquals(List.of(), RecordingFile.readAllEvents(dir.resolve("starts.jfr")).stream()
+                .filter(start -> "networks".equals(start.getThread().getJavaName())).toList());
+        String programs = String.join("\n", programsDuring(dir.resolve("check"), this::check));
+        assertTrue(programs.contains("iptables-save") && !programs.contains("iptables-restore"),
+                programs);
+    }
+
+    /// Returns a line for each program that the shells of this JVM start meanwhile.
+    private static List<String> programsDuring(Path file, IoAction action) throws IOException {
+        List<String> command = new ArrayList<>(List.of("strace", "-f", "-e", "trace=execve", "-e",
+                "signal=none", "-o", file.toString()));
+        List<ProcessHandle> shells = ProcessHandle.current().children()
+                .filter(child -> child.info().command().orElse("").endsWith("sh")).toList();
+        shells.forEach(shell -> command.addAll(List.of("-p", "" + shell.pid())));
+        Path errors = Path.of(file + ".err");
+        Process strace = new ProcessBuilder(command).redirectError(errors.toFile()).start();
+        try {
+            Lab.await("strace has attached", () -> Files.readAllLines(errors).stream()
+                    .filter(line -> line.endsWith("attached")).count() >= shells.size());
+            action.run();
+        } finally {
+            strace.destroy();
+            strace.onExit().join();
+        }
+        return Files.readAllLines(file).stream().filter(line -> line.contains("execve(")).toList();
     }
 
     @Test void checkRepairsTheTunnelForPortsAndTheRoutesToSubnets() throws IOException {
