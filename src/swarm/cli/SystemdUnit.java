@@ -43,8 +43,8 @@ final class SystemdUnit {
                 : List.of();
     }
 
-    /// Returns a warning if the unit is enabled, and lacks options that a command has for the host's
-    /// daemon. The unit's daemon ignores them, now or after the next boot.
+    /// Returns a warning if the unit is enabled, and lacks options that a command has for the
+    /// host's daemon. The unit's daemon ignores them, now or after the next boot.
     static Optional<String> warningAbout(GlobalFlags global)
             throws IOException, InterruptedException {
         if (!isBooted() || !global.text("host").equals("unix:///run/swarm.sock")) {

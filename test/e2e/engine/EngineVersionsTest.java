@@ -84,7 +84,7 @@ class EngineVersionsTest {
     /// Both builds have the same content for this platform. Engines list manifests since 1.47.
     @ParameterizedTest
     @CsvSource({"'', '', 1", "amd64, rebuilt, 1", "amd64, amd64 arm64, 0",
-        "amd64 arm64, amd64 arm64, 1", "amd64 arm64, amd64 changed, 0"})
+            "amd64 arm64, amd64 arm64, 1", "amd64 arm64, amd64 changed, 0"})
     void tagGoesBackToAnEqualBuildUnlessItsPlatformsDiffer(String recorded, String tagged,
             int moves) throws IOException {
         String other = "sha256:" + "b".repeat(64);

@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +39,6 @@ import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
 import swarm.net.dns.DnsServer;
 import swarm.net.kernel.Overlay;
-import swarm.runtime.IoAction;
 
 /// What the kernel gets for the swarm's networks. The test makes the bridges in place of an engine.
 class OverlayKernelSlow {
@@ -184,7 +182,7 @@ class OverlayKernelSlow {
         TreeSet<Long> runs = new TreeSet<>();
         for (int address = 13; address <= 15; address++) {
             int next = address;
-            runs.add(programsDuring(dir.resolve("" + address), () -> replaceRemoteTasks(next))
+            runs.add(StartedPrograms.during(dir.resolve("" + next), () -> replaceRemoteTasks(next))
                     .stream().filter(start -> start.contains("iptables-restore")).count());
         }
         assertEquals(1, runs.first());
@@ -317,29 +315,9 @@ class OverlayKernelSlow {
         }
         assertEquals(List.of(), RecordingFile.readAllEvents(dir.resolve("starts.jfr")).stream()
                 .filter(start -> "networks".equals(start.getThread().getJavaName())).toList());
-        String programs = String.join("\n", programsDuring(dir.resolve("check"), this::check));
+        String programs = StartedPrograms.during(dir.resolve("check"), this::check).toString();
         assertTrue(programs.contains("iptables-save") && !programs.contains("iptables-restore"),
                 programs);
-    }
-
-    /// Returns a line for each program that the shells of this JVM start meanwhile.
-    private static List<String> programsDuring(Path file, IoAction action) throws IOException {
-        List<String> command = new ArrayList<>(List.of("strace", "-f", "-e", "trace=execve", "-e",
-                "signal=none", "-o", file.toString()));
-        List<ProcessHandle> shells = ProcessHandle.current().children()
-                .filter(child -> child.info().command().orElse("").endsWith("sh")).toList();
-        shells.forEach(shell -> command.addAll(List.of("-p", "" + shell.pid())));
-        Path errors = Path.of(file + ".err");
-        Process strace = new ProcessBuilder(command).redirectError(errors.toFile()).start();
-        try {
-            Lab.await("strace has attached", () -> Files.readAllLines(errors).stream()
-                    .filter(line -> line.endsWith("attached")).count() >= shells.size());
-            action.run();
-        } finally {
-            strace.destroy();
-            strace.onExit().join();
-        }
-        return Files.readAllLines(file).stream().filter(line -> line.contains("execve(")).toList();
     }
 
     @Test void checkRepairsTheTunnelForPortsAndTheRoutesToSubnets() throws IOException {
