@@ -89,6 +89,7 @@ class EngineVersionsTest {
             int moves) throws IOException {
         String other = "sha256:" + "b".repeat(64);
         report(recorded.isEmpty() ? "1.45" : "1.47");
+        fake.json("GET /info", 200, "{\"ServerVersion\":\"1\"}");
         fake.json("GET /images/json", 200,
                 "[" + listed(ID, recorded) + "," + listed(other, tagged) + "]");
         fake.json("GET /images/app:1/json", 200, "{\"Id\":\"" + other + "\"}");

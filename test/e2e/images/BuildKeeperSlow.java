@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import e2e.CommandResult;
 import e2e.TestEngine;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -135,6 +136,21 @@ class BuildKeeperSlow {
         dockerd.docker("rm", "-f", container).ok();
         engine.images().origins().giveTagBack("equal:1@" + first);
         assertEquals(first, engine.images().origins().own("equal:1").orElseThrow().id());
+    }
+
+    /// Docker 26 lists no manifests, and inspects both builds alike.
+    @Test void buildForFurtherPlatformsKeepsTheTag(@TempDir Path files) throws IOException {
+        Path context = Files.createDirectory(files.resolve("context"));
+        Files.writeString(context.resolve("Dockerfile"), "FROM scratch\nCOPY Dockerfile /\n");
+        String build = "DOCKER_HOST=%s %s build -q -t wide:1 %s"
+                .formatted(dockerd.host(), TestEngine.buildx(files), context);
+        String first = CommandResult.run("sh", "-c", build).ok().text();
+        engine.images().origins().rememberBuild(first);
+        String wide = CommandResult.run("sh", "-c",
+                build + " --platform linux/amd64,linux/arm64").ok().text();
+        assertTrue(engine.images().origins().sameContent(first, wide));
+        engine.images().origins().giveTagBack("wide:1@" + first);
+        assertEquals(wide, engine.images().origins().own("wide:1").orElseThrow().id());
     }
 
     @Test void classicStorePrunesNeitherThePreviousBuildNorTheUsersTag(@TempDir Path state)

@@ -8,7 +8,6 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.ImageReference;
-import swarm.http.ClientResponse;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.http.Timeouts;
@@ -19,8 +18,8 @@ import swarm.json.Json;
 public final class ImageOrigins {
     /// A machine that cannot reach a registry must not wait long before it uses its own build.
     private static final Timeouts REGISTRY = new Timeouts(2_000, 5_000, 5_000);
-    /// The containerd store adds it to an image that was pulled or pushed.
-    private static final String SOURCE = "\"containerd.io/distribution.source.";
+    /// The API version of Docker 27.2.
+    private static final int LISTS_MANIFESTS = 47;
 
     /// An image that was built or pulled on this machine. `namedAt` is when it got its name here,
     /// and `digests` are those that the engine lists for it.
@@ -66,7 +65,7 @@ public final class ImageOrigins {
     public boolean built(Own image) throws IOException {
         return image.digests().isEmpty()
                 || image.digests().stream().allMatch(digest -> digest.endsWith(image.id()))
-                && !savedIndex(image.id()).contains(SOURCE);
+                && !new SavedImage(api, image.id()).hasRegistry();
     }
 
     /// Returns when the image with this digest came from another node; empty if it did not.
@@ -91,25 +90,30 @@ public final class ImageOrigins {
         Optional<Own> other =
                 own(named.withoutDigest()).filter(tagged -> !tagged.id().equals(named.digest()));
         boolean isEqual = other.isPresent() && sameContent(image, other.get().id())
-                && !isDeletedBuild(image) && samePlatforms(named.digest(), other.get().id());
-        boolean mayMove = isEqual && !runs(other.get()) && built(other.get());
-        // `built` may have read the whole image, and a changed build may have taken the tag since.
+                && !isDeletedBuild(image);
+        boolean mayMove = isEqual && !runs(other.get())
+                && samePlatforms(named.digest(), other.get().id()) && built(other.get());
+        // That may have read whole images, and a changed build may have taken the tag since.
         if (mayMove && own(named.withoutDigest()).equals(other)) {
             images.tag(named.digest(), named.withoutDigest());
         }
     }
 
     /// Whether two images have one platform each, or else the same manifests: an inspection shows
-    /// only one. Engines before 27.2 list no manifests, nor does the classic store.
+    /// only one.
     private boolean samePlatforms(String id, String other) throws IOException {
-        List<Json> listed = api.ask("/images/json?manifests=1").found().asArr();
-        List<String> own = manifests(listed, id);
-        List<String> others = manifests(listed, other);
+        List<String> own = manifests(id);
+        List<String> others = manifests(other);
         return own.size() <= 1 && others.size() <= 1 || own.equals(others);
     }
 
-    private static List<String> manifests(List<Json> listed, String id) {
-        return listed.stream().filter(image -> image.asObj().str("Id").equals(id))
+    /// Returns the digests of an image's platforms. The classic store has one, and lists none.
+    private List<String> manifests(String id) throws IOException {
+        if (!api.since(LISTS_MANIFESTS) && api.hasContainerdStore()) {
+            return new SavedImage(api, id).manifests();
+        }
+        return api.ask("/images/json?manifests=1").found().asArr().stream()
+                .filter(image -> image.asObj().str("Id").equals(id))
                 .flatMap(image -> image.asObj().arr("Manifests").stream()).map(Json::asObj)
                 .filter(manifest -> manifest.str("Kind").equals("image"))
                 .map(manifest -> manifest.str("ID")).sorted().toList();
@@ -176,21 +180,6 @@ public final class ImageOrigins {
 
     static Headers credentials(String auth) {
         return auth.isEmpty() ? Headers.NONE : Headers.of("X-Registry-Auth", auth);
-    }
-
-    private String savedIndex(String id) throws IOException {
-        try (ClientResponse call =
-                api.open(DockerImages.TRANSFER, DockerImages.path(id) + "/get")) {
-            for (Optional<TarHeader> next = TarHeader.read(call.body()); next.isPresent();
-                    next = TarHeader.read(call.body())) {
-                if (next.get().name().equals("index.json")) {
-                    return new String(TarHeader.exactly(call.body(), next.get().size()),
-                            StandardCharsets.UTF_8);
-                }
-                call.body().skipNBytes(next.get().paddedSize());
-            }
-            return "";
-        }
     }
 
     static Instant time(String text) {
