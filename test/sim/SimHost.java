@@ -126,6 +126,10 @@ public final class SimHost extends SimProcess {
         savedEpoch = new SavedEpoch(InitialLog.EPOCH, Optional.empty());
     }
 
+    boolean isCopy() {
+        return origin != DirectoryOrigin.ORIGINAL;
+    }
+
     public String addr() {
         return ip() + ":2377";
     }
@@ -266,7 +270,7 @@ public final class SimHost extends SimProcess {
 
     /// Confirms that this host replaces the original of its state directory, as an operator does.
     public void confirmCopy() {
-        if (inSwarm && origin != DirectoryOrigin.ORIGINAL) {
+        if (inSwarm && isCopy()) {
             origin = DirectoryOrigin.ORIGINAL;
             agent.ifPresent(process -> later(0, () -> {
                 process.step(new AgentInput.ProblemChanged(Problem.Kind.COPY.of("")));

@@ -10,11 +10,13 @@ import swarm.ca.SecureRandomAdapter;
 import swarm.core.manager.ManagerInput;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.protocol.ManagerAddress;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.raft.MemberId;
 import swarm.core.roles.DirectoryOrigin;
+import swarm.core.roles.JoinPlan;
 import swarm.core.roles.LeavePlan;
 import swarm.io.disk.Wal;
 import swarm.io.wire.Protocol;
@@ -22,8 +24,9 @@ import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
 import swarm.node.membership.SwarmInit;
 
-/// Hosts that join the swarm and leave it. They send the daemon's requests, and [LeavePlan] decides
-/// a leave. Every host that is not in the swarm tries to join in the role that it has here.
+/// Hosts that join the swarm and leave it. They send the daemon's requests, as [JoinPlan] and
+/// [LeavePlan] decide. Every host that is not in the swarm tries to join in the role that it has
+/// here.
 public final class SimMembership {
     private static final long JOIN_RETRY_US = 300_000;
     private static final long JOIN_MS = 15_000;
@@ -123,32 +126,31 @@ public final class SimMembership {
             joining.remove(host.number);
             return;
         }
-        if (host.origin != DirectoryOrigin.ORIGINAL) {
+        if (JoinPlan.deletesKey(host.isCopy())) {
             host.replaceKey();
-            host.origin = DirectoryOrigin.ORIGINAL;
         }
-        host.joinedMs = host.wallClock().toEpochMilli();
-        requestJoin(host, others.get(random.nextInt(others.size())).addr(), host.keyUsed);
+        host.origin = DirectoryOrigin.ORIGINAL;
+        requestJoin(host, others.get(random.nextInt(others.size())).addr(),
+                JoinPlan.first(host.keyUsed, host.wallClock().toEpochMilli()));
     }
 
-    /// Asks to join as `node.membership.SwarmJoin` does. A manager first gets a worker's
-    /// certificate, then joins raft.
-    private void requestJoin(SimHost host, String addr, boolean keptKey) {
+    /// Sends one request of a join. A manager first gets a worker's certificate, then joins raft.
+    private void requestJoin(SimHost host, String addr, JoinPlan plan) {
+        // A host always has the key that it would make next, because its id needs one.
+        if (plan.makesKey() && host.keyUsed) {
+            host.note("needs a new key");
+            host.replaceKey();
+        }
         host.keyUsed = true;
+        host.joinedMs = plan.askedMs();
         boolean manager = joinsAsManager(host);
         String token = manager ? tokens().manager() : tokens().worker();
         new SimRpc.Call(host, Protocol.JOIN, new RpcRequest.Join(token, "",
-                Node.Availability.ACTIVE, host.joinedMs, keptKey)).sendToLeader(List.of(addr),
-                JOIN_MS, reply -> {
-                    if (reply.isPresent() && reply.get() instanceof RpcReply.JoinAgain again) {
-                        host.joinedMs = again.askedMs();
-                        requestJoin(host, addr, keptKey);
-                        return;
-                    }
-                    if (reply.isPresent() && reply.get() instanceof RpcReply.NewKeyNeeded) {
-                        host.note("needs a new key");
-                        host.replaceKey();
-                        requestJoin(host, addr, false);
+                Node.Availability.ACTIVE, plan.askedMs(), plan.keptKey()))
+                .sendToLeader(List.of(addr), JOIN_MS, reply -> {
+                    Optional<JoinPlan> next = reply.flatMap(plan::next);
+                    if (next.isPresent()) {
+                        requestJoin(host, addr, next.get());
                         return;
                     }
                     if (reply.isEmpty() || !(reply.get() instanceof RpcReply.Joined joined)) {
@@ -233,7 +235,7 @@ public final class SimMembership {
 
     /// Collects the facts of the plan. The managers have until the deadline to grant a session.
     private void planLeave(SimHost host, long deadlineMs) {
-        boolean copied = host.origin != DirectoryOrigin.ORIGINAL;
+        boolean copied = host.isCopy();
         if (LeavePlan.dependsOnRefusal(copied, host.leaveSent) && !host.inSession
                 && !host.otherManagers().isEmpty() && host.clock.nowMs() < deadlineMs) {
             host.later(POLL_US, () -> planLeave(host, deadlineMs));
@@ -251,13 +253,21 @@ public final class SimMembership {
     private void announce(SimHost host, LeavePlan plan) {
         host.leaveSent = true;
         transferLeadership(host);
+        List<String> others = host.otherManagers();
+        RpcRequest stopped = new RpcRequest.Leave(host.joinedMs, true);
         new SimRpc.Call(host, Protocol.ASK, new RpcRequest.Leave(host.joinedMs))
-                .sendToLeader(host.otherManagers(), LEAVE_MS, reply -> {
-                    if (reply.isPresent() && reply.get() instanceof RpcReply.Result(var answer)
-                            && answer.status() < 300) {
+                .sendToLeader(others, LEAVE_MS, reply -> {
+                    boolean known = reply.filter(RpcReply::done).isPresent();
+                    if (known) {
                         world.oracle.onManagerStopped(host);
                     }
+                    NodeId left = host.node;
                     endLeave(host, plan);
+                    // A simulated host can only speak with the key that it has.
+                    if (known && host.node.equals(left)) {
+                        new SimRpc.Call(host, Protocol.ASK, stopped)
+                                .sendToLeader(others, LEAVE_MS, _ -> { });
+                    }
                 });
     }
 

@@ -15,6 +15,7 @@ import swarm.core.model.Node;
 import swarm.core.model.Phrases;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
+import swarm.core.roles.JoinPlan;
 import swarm.core.roles.SavedEpoch;
 import swarm.http.HttpException;
 import swarm.io.transport.LeaderRpc;
@@ -38,13 +39,13 @@ public record JoinClient(JoinToken token, SecureRandom random) {
         }
     }
 
-    /// Asks the leader to admit the node with this key. `askedMs` is the time of day.
-    LeaderRpc.FromLeader<RpcReply> join(Route.Join wanted, SigningKey key, boolean keptKey,
-            long askedMs, EpochTracker epochs) throws IOException {
+    /// Asks the leader to admit the node with this key.
+    LeaderRpc.FromLeader<RpcReply> join(Route.Join wanted, SigningKey key, JoinPlan plan,
+            EpochTracker epochs) throws IOException {
         return leader(epochs).ask(remotes(wanted), new RpcRequest.Join(wanted.joinToken(),
                 SigningRequest.make(key, random).pem(),
-                wanted.availability().orElse(Node.Availability.ACTIVE), askedMs, keptKey),
-                RpcReply.class);
+                wanted.availability().orElse(Node.Availability.ACTIVE), plan.askedMs(),
+                plan.keptKey()), RpcReply.class);
     }
 
     /// Asks the leader for the record of the node with this key, in whichever epoch the swarm is.

@@ -3,6 +3,7 @@ package swarm.node.membership;
 import java.io.IOException;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.roles.JoinPlan;
 import swarm.io.disk.StateDir;
 import swarm.io.wire.Acceptor;
 import swarm.runtime.IoAction;
@@ -30,7 +31,7 @@ public record NewMembership(NodeContext host) {
     /// another host begins without the key of that host.
     public void allOrNothing(IoAction steps) throws IOException {
         host.dir().wipe();
-        if (Origin.isCopy(host)) {
+        if (JoinPlan.deletesKey(Origin.isCopy(host))) {
             host.files().remove(StateDir.NODE_KEY);
         }
         Origin.claim(host);

@@ -10,6 +10,7 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.ManagerAddress;
 import swarm.core.protocol.RpcReply;
+import swarm.core.roles.JoinPlan;
 import swarm.core.roles.RoleMachine;
 import swarm.http.HttpException;
 import swarm.io.transport.LeaderRpc;
@@ -30,6 +31,9 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
     /// The state of the new node, and the role that its token grants.
     public record Admitted(NodeState state, Node.Role role) { }
 
+    /// The leader's last reply, with the key and the time of the request for it.
+    private record Answer(LeaderRpc.FromLeader<RpcReply> leader, SigningKey key, long askedMs) { }
+
     /// Has the leader admit this machine, and saves its key, its certificates and the managers'
     /// addresses. A worker is in the swarm when this returns.
     ///
@@ -37,20 +41,8 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
     public Admitted admit() throws IOException {
         JoinClient client = JoinClient.of(wanted.joinToken(), host.random());
         checkAddresses();
-        Optional<SigningKey> kept = NodeState.keptKey(host.files());
-        SigningKey key = kept.isPresent() ? kept.get() : newKey();
-        long askedMs = Time.wall().toEpochMilli();
-        EpochTracker epochs = NodeState.epochs(host.files(), () -> { });
-        LeaderRpc.FromLeader<RpcReply> leader =
-                client.join(wanted, key, kept.isPresent(), askedMs, epochs);
-        if (leader.reply() instanceof RpcReply.JoinAgain again) {
-            askedMs = again.askedMs();
-            leader = client.join(wanted, key, kept.isPresent(), askedMs, epochs);
-        }
-        if (leader.reply() instanceof RpcReply.NewKeyNeeded) {
-            key = newKey();
-            leader = client.join(wanted, key, false, askedMs, epochs);
-        }
+        Answer answer = ask(client);
+        LeaderRpc.FromLeader<RpcReply> leader = answer.leader();
         if (!(leader.reply() instanceof RpcReply.Joined joined)) {
             throw new IOException("another machine is joining with this node's key; give each "
                     + "machine a state directory of its own");
@@ -60,10 +52,11 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
         if (joined.role() == Node.Role.MANAGER) {
             refuseLeadersAddress(addr.text(), leader.addr(), joined.managers());
         }
-        String node = NodeState.certify(host.files(), joined.certificate(), key).node().nodeId();
+        String node = NodeState.certify(host.files(), joined.certificate(), answer.key()).node()
+                .nodeId();
         RemoteManagers managers = RemoteManagers.open(host.files(), host.log());
         managers.replace(joined.managers());
-        NodeState state = new NodeState(new NodeId(node), joined.cluster(), askedMs, 0,
+        NodeState state = new NodeState(new NodeId(node), joined.cluster(), answer.askedMs(), 0,
                 addr.host(), addr.port(), AdvertiseAddress.listen(wanted.listenAddr(), addr))
                 .withDataPath(wanted.dataPathAddr());
         if (joined.role() == Node.Role.WORKER) {
@@ -85,6 +78,25 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
         raft.save(raftId, joined);
     }
 
+    /// Sends the requests of the [JoinPlan].
+    private Answer ask(JoinClient client) throws IOException {
+        Optional<SigningKey> key = NodeState.keptKey(host.files());
+        EpochTracker epochs = NodeState.epochs(host.files(), () -> { });
+        JoinPlan plan = JoinPlan.first(key.isPresent(), Time.wall().toEpochMilli());
+        while (true) {
+            if (plan.makesKey()) {
+                key = Optional.of(NodeState.newKey(host.files(), host.random()));
+            }
+            LeaderRpc.FromLeader<RpcReply> leader =
+                    client.join(wanted, key.orElseThrow(), plan, epochs);
+            Optional<JoinPlan> next = plan.next(leader.reply());
+            if (next.isEmpty()) {
+                return new Answer(leader, key.orElseThrow(), plan.askedMs());
+            }
+            plan = next.get();
+        }
+    }
+
     /// A node that advertises the leader's address would dial itself. The leader refuses any other
     /// manager's address, unless that manager is down and this one replaces it.
     private static void refuseLeadersAddress(String addr, String leader,
@@ -93,10 +105,6 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
             throw new HttpException(400, "cannot advertise " + addr + ": that is the address of "
                     + "another manager; give this host's own to --advertise-addr, or omit it");
         }
-    }
-
-    private SigningKey newKey() throws IOException {
-        return NodeState.newKey(host.files(), host.random());
     }
 
     /// Refuses a wrong flag before the leader has written a record of the node.

@@ -7,11 +7,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import run.Recording;
 import swarm.core.model.Problem;
+import swarm.core.protocol.RpcReply;
 
-/// Records the outcome of a start and of a leave for every combination of their facts, so that a
-/// reader can see a wrong row.
+/// Records the outcome of a start, a join and a leave for every combination of their facts, so that
+/// a reader can see a wrong row.
 class PlansTest {
     private static final List<Boolean> BOTH = List.of(false, true);
+    private static final long HOST_MS = 1_000;
     private static final String COPIES = """
             # What a daemon does with a membership when it starts: DirectoryOrigin and StartPlan.
             #
@@ -23,6 +25,21 @@ class PlansTest {
 
             # A claim comes before the address is chosen (first), or after it is saved (last).
             # The only manager reports its problem from when it has another manager.
+
+            """;
+    private static final String JOINS = """
+            # Which key a `join` offers: JoinPlan. A host with a new key gets a new id.
+            #
+            # copied   the state directory is a copy that no start has claimed
+            # has key  it has node.key
+
+            """;
+    private static final String REPLIES = """
+
+            # What follows a reply that does not admit the node.
+            #
+            # JoinAgain     the node's last join has a later time than this request
+            # NewKeyNeeded  the swarm has no record of the key that the host has kept
 
             """;
     private static final String LEAVES = """
@@ -46,6 +63,19 @@ class PlansTest {
     }
 
     @Test
+    void everyJoinMatchesItsRecording() throws IOException {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(row("copied", "has key", "→", "deletes key", "makes key", "offers it as kept"));
+        for (List<Boolean> facts : combinations(2)) {
+            boolean deletes = JoinPlan.deletesKey(facts.get(0));
+            JoinPlan plan = JoinPlan.first(facts.get(1) && !deletes, HOST_MS);
+            rows.add(row(facts.get(0), facts.get(1), "→", deletes, plan.makesKey(),
+                    plan.keptKey()));
+        }
+        Recording.assertSame("roles/join.txt", JOINS + table(rows) + REPLIES + table(replies()));
+    }
+
+    @Test
     void everyLeaveMatchesItsRecording() throws IOException {
         List<List<String>> rows = new ArrayList<>();
         rows.add(row("copied", "leave sent", "refused", "forced", "→", "notifies", "keeps key"));
@@ -55,6 +85,28 @@ class PlansTest {
                     plan.announces(), plan.keepsKey(facts.get(3))));
         }
         Recording.assertSame("roles/leave.txt", LEAVES + table(rows));
+    }
+
+    private static List<List<String>> replies() {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(row("request", "kept key", "reply", "→", "next request", "makes key",
+                "offers it as kept", "time"));
+        for (JoinPlan.Step step : JoinPlan.Step.values()) {
+            for (boolean kept : BOTH) {
+                JoinPlan plan = new JoinPlan(step, kept, HOST_MS);
+                rows.add(reply(plan, new RpcReply.JoinAgain(HOST_MS + 1)));
+                rows.add(reply(plan, new RpcReply.NewKeyNeeded()));
+            }
+        }
+        return rows;
+    }
+
+    private static List<String> reply(JoinPlan plan, RpcReply reply) {
+        String name = reply.getClass().getSimpleName();
+        return plan.next(reply).map(next -> row(plan.step(), plan.keptKey(), name, "→",
+                next.step(), next.makesKey(), next.keptKey(),
+                next.askedMs() == plan.askedMs() ? "as before" : "the leader's"))
+                .orElse(row(plan.step(), plan.keptKey(), name, "→", "none: fails", "", "", ""));
     }
 
     private static List<List<String>> copies() {
