@@ -2,16 +2,10 @@ package swarm.node;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
-import swarm.core.api.ApiRequest;
-import swarm.core.api.ApiResponse;
-import swarm.core.api.ApiRouter;
-import swarm.core.api.Route;
 import swarm.core.store.View;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.io.engine.docker.DockerImages;
-import swarm.json.Json;
 import swarm.node.images.BuildKeeper;
 import swarm.node.manager.CurrentManager;
 import swarm.node.manager.LeaderRouter;
@@ -64,14 +58,9 @@ final class BuildSweeps implements AutoCloseable {
         }
     }
 
-    /// Asks the leader for its index, as a backup does, and waits until this manager has it.
     private Optional<View> latestView() {
-        ApiRequest request = ApiRequest.of("GET", "/swarm/backup", new TreeMap<>());
         try {
-            ApiResponse index =
-                    router.answer(request, ((Route.Backup) ApiRouter.route(request)).index());
-            return current.get().filter(_ -> index.status() == 200)
-                    .flatMap(manager -> manager.view(Json.parseOrNull(index.body()).asNum()));
+            return Optional.of(router.awaitLatestView());
         } catch (IOException unanswered) {
             return Optional.empty();
         }

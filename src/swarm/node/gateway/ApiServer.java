@@ -116,7 +116,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
             case Route.Membership(Route.Restore restore) -> respond(exchange,
                     lifecycle.perform(restore), warnings(restore, request.flag("verified")));
             case Route.Membership(var command) -> respond(exchange, lifecycle.perform(command));
-            case Route.Backup backup -> backup(exchange, request, backup.index());
+            case Route.Backup _ -> backup(exchange);
             case Route.Logs logs -> logs(exchange, logs.target());
             case Route.Events events -> events(exchange, events.query());
             case Route.Local local -> local(exchange, request, local.kind());
@@ -255,23 +255,19 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
     }
 
     /// Sends this manager's state, which has every write that was acknowledged before the request.
-    private void backup(Exchange exchange, ApiRequest request, Route.Read index)
-            throws IOException {
-        Optional<SwarmNode> member = lifecycle.member();
-        ApiResponse leader = member.isEmpty() ? notInSwarm()
-                : member.get().router().answer(request, index);
-        String body = new String(leader.body(), StandardCharsets.UTF_8).strip();
-        Optional<View> state = leader.status() != 200 ? Optional.empty()
-                : member.flatMap(SwarmNode::manager)
-                        .flatMap(part -> part.view(Long.parseLong(body)));
-        if (state.isEmpty()) {
-            respond(exchange, leader.status() == 200 ? ApiResponse.error(503, "this manager is "
-                    + "behind the leader; try again later, or on another manager") : leader);
+    private void backup(Exchange exchange) throws IOException {
+        View state;
+        try {
+            state = lifecycle.member()
+                    .orElseThrow(() -> new HttpException(503, notInSwarm().message()))
+                    .router().awaitLatestView();
+        } catch (HttpException refused) {
+            respond(exchange, ApiResponse.error(refused.status(), refused.getMessage()));
             return;
         }
         OutputStream out = new BufferedOutputStream(exchange.stream(200,
                 common().with("Content-Type", "application/octet-stream")), BUFFER_BYTES);
-        for (byte[] line : (Iterable<byte[]>) Snapshot.lines(state.get())::iterator) {
+        for (byte[] line : (Iterable<byte[]>) Snapshot.lines(state)::iterator) {
             out.write(line);
         }
         out.flush();

@@ -19,6 +19,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
+import swarm.core.store.View;
 import swarm.http.HttpException;
 import swarm.io.transport.LeaderRpc;
 import swarm.io.transport.ProxiedRequest;
@@ -93,6 +94,21 @@ public final class LeaderRouter implements AutoCloseable {
         } catch (IOException e) {
             self.host.log().warn("cannot read from the leader", e);
         }
+    }
+
+    /// Returns this manager's store, once it has all that the leader has committed by now. The
+    /// leader answers the request for a backup with its index.
+    ///
+    /// @throws HttpException if no leader answers, or this manager stays behind it
+    public View awaitLatestView() throws IOException {
+        ApiRequest request = ApiRequest.of("GET", "/swarm/backup", new TreeMap<>());
+        ApiResponse index = answer(request, ((Route.Backup) ApiRouter.route(request)).index());
+        if (index.status() != 200) {
+            throw new HttpException(index.status(), index.message());
+        }
+        return current.get().flatMap(own -> own.view(Json.parseOrNull(index.body()).asNum()))
+                .orElseThrow(() -> new HttpException(503, "this manager is behind the leader; try "
+                        + "again later, or on another manager"));
     }
 
     /// Waits until this node's manager has stopped, if the leader has demoted or removed the node.
