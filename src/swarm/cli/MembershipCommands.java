@@ -56,33 +56,29 @@ final class MembershipCommands {
     /// The status of a request that was valid, but could not be performed.
     private static final int FAILED = 500;
 
+    /// The daemon's answer to `init` or `join`.
+    private sealed interface Outcome { }
+
+    private record Done(String text) implements Outcome { }
+
+    private record Refused(CommandException why) implements Outcome { }
+
     private MembershipCommands() {
     }
 
     static void init(CommandContext context) throws CommandException {
         Args args = context.args;
         Json.Obj body = joining(args).with("AutoLockManagers", args.isSet("autolock"));
-        boolean started = context.environment.startDaemon();
-        String id = "";
-        try (var _ = context.waitFor(args.isSet("force-new-cluster")
+        boolean forced = args.isSet("force-new-cluster");
+        boolean mayResume = context.environment.startDaemon() && !forced;
+        Outcome outcome = post(context, "/swarm/init", body, forced
                 ? "this manager to confirm that the quorum is lost, and to start alone"
-                : "this node to check its engine and start as a manager")) {
-            id = context.post("/swarm/init", body).asStr();
-        } catch (CommandException refused) {
-            context.print(back(context, started && !args.isSet("force-new-cluster"), refused)
-                    + ".\n");
-            return;
+                : "this node to check its engine and start as a manager");
+        switch (outcome) {
+            case Done(String id) -> printFirstManager(context, id);
+            case Refused(CommandException why) ->
+                context.print(back(context, mayResume, why) + ".\n");
         }
-        context.print("Swarm initialized: current node (" + id + ") is now a manager.\n\n");
-        SwarmCommands.printJoin(context, id, "Worker");
-        context.print("To add a manager to this swarm, run '" + context.environment.program()
-                + " join-token manager' and follow the instructions.\n");
-        if (args.isSet("autolock")) {
-            SwarmCommands.printKey(context, false);
-        }
-        Json.Obj info = context.get("/info");
-        offerProcesses(context, info.obj("Swarm"));
-        InstallCommands.warnIfNotAtBoot(context, info);
     }
 
     static void join(CommandContext context) throws CommandException {
@@ -93,22 +89,16 @@ final class MembershipCommands {
                 : Text.file(file, context.environment);
         Json.Obj body = joining(args).with("JoinToken", Text.pasted(token))
                 .with("RemoteAddrs", Json.arr(List.of(Text.pasted(args.first()))));
-        boolean started = context.environment.startDaemon();
-        String back = "";
-        try (var _ = context.waitFor("the managers to admit this node, and for it to be ready")) {
-            back = context.post("/swarm/join", body).asStr();
-        } catch (CommandException refused) {
-            throw refused.answered == FAILED ? refused : CommandException.of(
-                    back(context, started, refused)
+        boolean mayResume = context.environment.startDaemon();
+        Outcome outcome = post(context, "/swarm/join", body,
+                "the managers to admit this node, and for it to be ready");
+        switch (outcome) {
+            case Done(String message) -> printJoined(context, message);
+            case Refused(CommandException why) when why.answered == FAILED -> throw why;
+            case Refused(CommandException why) -> throw CommandException.of(
+                    back(context, mayResume, why)
                     + "; to join another one, run `swarm leave` first");
         }
-        Json.Obj info = context.get("/info");
-        Json.Obj swarm = info.obj("Swarm");
-        context.print((!back.isEmpty() ? back : "This node joined a swarm as a "
-                + (swarm.bool("ControlAvailable") ? "manager" : "worker") + ".") + "\n");
-        SwarmCommands.warn(context, swarm);
-        offerProcesses(context, swarm);
-        InstallCommands.warnIfNotAtBoot(context, info);
     }
 
     static void leave(CommandContext context) throws CommandException {
@@ -132,6 +122,40 @@ final class MembershipCommands {
         try (var _ = context.waitFor("this manager to start and find a leader")) {
             context.post("/swarm/unlock", Json.obj().with("UnlockKey", key));
         }
+    }
+
+    private static Outcome post(CommandContext context, String path, Json body, String awaited) {
+        try (var _ = context.waitFor(awaited)) {
+            return new Done(context.post(path, body).asStr());
+        } catch (CommandException why) {
+            return new Refused(why);
+        }
+    }
+
+    private static void printFirstManager(CommandContext context, String id)
+            throws CommandException {
+        context.print("Swarm initialized: current node (" + id + ") is now a manager.\n\n");
+        SwarmCommands.printJoin(context, id, "Worker");
+        context.print("To add a manager to this swarm, run '" + context.environment.program()
+                + " join-token manager' and follow the instructions.\n");
+        if (context.args.isSet("autolock")) {
+            SwarmCommands.printKey(context, false);
+        }
+        Json.Obj info = context.get("/info");
+        offerProcesses(context, info.obj("Swarm"));
+        InstallCommands.warnIfNotAtBoot(context, info);
+    }
+
+    /// The daemon sends a message of its own only for a worker that has found its swarm again.
+    private static void printJoined(CommandContext context, String message)
+            throws CommandException {
+        Json.Obj info = context.get("/info");
+        Json.Obj swarm = info.obj("Swarm");
+        context.print((!message.isEmpty() ? message : "This node joined a swarm as a "
+                + (swarm.bool("ControlAvailable") ? "manager" : "worker") + ".") + "\n");
+        SwarmCommands.warn(context, swarm);
+        offerProcesses(context, swarm);
+        InstallCommands.warnIfNotAtBoot(context, info);
     }
 
     /// Names the engine that needs no Docker, if the node's problem is that it finds no Docker.
