@@ -63,6 +63,8 @@ QUICK   = $(SERIAL) -XX:+UseTransparentHugePages \
 	-XX:-UseLoopPredicate -XX:-UseProfiledLoopPredicate
 # A large young generation outlasts most of a seed's objects, which are then never copied.
 SIMULATOR = $(QUICK) -XX:+UseCompactObjectHeaders -XX:InitialRAMPercentage=10 -XX:NewRatio=1
+# The long tests that only compute, and so run like the simulator.
+COMPUTING := ^sim\.|^explore\.|CostSlow
 APART  := sh test/run/world.sh
 
 .PHONY: all help lab lab-help lab-down test accept e2e simulations soak sessions sim explore crashes fuzz chaos compare agents leaks mutants bench tidy man examples install uninstall bundle clean
@@ -74,6 +76,7 @@ all: swarm.jar            ## build ./swarm.jar (the default); the same sources g
 
 help:                     ## list the targets
 	@awk -F ':.*## ' 'sub(/^## /, "") {print gap $$0 ":"; gap = "\n"} \
+		sub(/^#  KIND/, "KIND") {printf "%20s%s\n", "", $$0} \
 		/^[a-z]/ && NF == 2 {printf "  make %-12s %s\n", $$1, $$2}' Makefile
 
 lab: swarm.jar            ## start a swarm on this machine, kill its leader and show it recover
@@ -122,19 +125,45 @@ accept:                   ## show which recordings in test/golden have changed; 
 		[ -z "$(YES)" ] || mv $$file ../../test/golden/$$file; \
 	done; true
 
-# Runs that are given the same folder as QUEUE share the classes. KIND=soak selects the classes *Soak.
-e2e: build/tests.stamp $(CACHES) ## run the long tests on real daemons, or some: make e2e ONLY=Roles
-	@$(APART) $(RUN) $(or $(KIND),long) '$(or $(ONLY),^(?!sim\.|.*CostSlow))' $(QUEUE)
+# Runs that are given the same folder as QUEUE share the classes. A KIND with a target below is that.
+CAMPAIGN := $(filter crashes chaos agents leaks sessions examples,$(KIND))
+e2e: $(or $(CAMPAIGN),build/tests.stamp $(CACHES)) ## run the long tests on real daemons, or some: make e2e ONLY=Roles
+ifeq ($(CAMPAIGN),)
+	$(if $(filter-out long soak,$(KIND)),$(error there is no KIND=$(KIND); `make help` lists them))
+	@$(APART) $(RUN) $(or $(KIND),long) '$(or $(ONLY),^(?!.*($(COMPUTING))))' $(QUEUE)
+endif
+#  KIND=soak      run the classes of the soak instead, or some: ONLY=Upgrade
 
-simulations: build/tests.stamp ## run the long tests of the simulator, and of the cost of large sites
-	@$(SIMULATOR) run.Run long '^sim\.|CostSlow'
+#  KIND=crashes   kill real daemons under load: SEED=1 N=200
+crashes: build/tests.stamp
+	@$(ON_PATH) e2e.campaign.CrashCampaign '$(SEED)' '$(N)'
+
+#  KIND=chaos     inject faults on five hosts under load: SEED=1 N=20
+chaos: build/tests.stamp
+	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'
+
+#  KIND=agents    kill the leader of many simulated agents: N=1000
+agents: build/tests.stamp
+	@$(APART) $(ON_PATH) e2e.campaign.AgentsCampaign '$(N)'
+
+#  KIND=leaks     check that ended work leaves no memory, thread or file: N=500
+leaks: build/tests.stamp
+	@$(APART) $(ON_PATH) e2e.campaign.LeakCampaign '$(N)'
+
+#  KIND=sessions  replay the sessions that were recorded with Docker's own swarm
+sessions: build/tests.stamp
+	@$(APART) $(RUN) e2e.cli.SessionsSlow e2e.cli.SessionsSoak
+
+#  KIND=examples  run the commands of README.md, section 1 of the manual and examples/
+examples: build/tests.stamp $(CACHES)
+	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LessonsSoak
+
+simulations: build/tests.stamp ## run the long tests that only compute: seeds, searches, costs of large sites
+	@$(SIMULATOR) run.Run long '$(COMPUTING)'
 
 soak: build/tests.stamp $(CACHES) ## run what is too long for CI, or continue it: make soak MINUTES=60
 	@sh test/run/needs.sh soak
 	@exec $(BRIEF) run.SoakItems '$(MINUTES)' '$(ONLY)' '$(BRIEF)' '$(SIMULATOR)'
-
-sessions: build/tests.stamp ## replay the sessions that were recorded with Docker's own swarm
-	@$(APART) $(RUN) e2e.cli.SessionsSlow e2e.cli.SessionsSoak
 
 tidy: build/tests.stamp   ## check the rules of src/STYLE.md
 	@$(RUN) tidy.TidySlow tidy.TidyTest tidy.PurityTest tidy.TripTest
@@ -145,9 +174,6 @@ man:                      ## check that the manual pages format without a warnin
 		| sed "s|^|$$page: |" | grep . && exit 1; \
 	done; echo "manual pages: $$(ls man/*.[1-9] | wc -l), no warnings"
 
-examples: build/tests.stamp $(CACHES) ## run the commands of README.md, section 1 of the manual and examples/
-	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LessonsSoak
-
 ## Long runs
 
 # The tests have a short round of each. The programs check the arguments.
@@ -157,24 +183,12 @@ sim: build/tests.stamp    ## simulate clusters: make sim WORLD=cluster SEED=1 N=
 explore: build/tests.stamp ## search the states of a slot, or a part: make explore NAME=hosts ONLY=pinned
 	@$(SIMULATOR) explore.Explore '$(NAME)' '$(ONLY)'
 
-crashes: build/tests.stamp ## kill real daemons under load: make crashes SEED=1 N=200
-	@$(ON_PATH) e2e.campaign.CrashCampaign '$(SEED)' '$(N)'
-
 fuzz: build/tests.stamp   ## try random inputs, malformed and valid: make fuzz SEED=1 N=1000000
 	@$(ON_PATH) -Xmx64m run.Fuzz '$(SEED)' '$(N)' swarm.json.TemplateFuzzTest
 	@$(ON_PATH) run.Fuzz '$(SEED)' '$(N)'
 
-chaos: build/tests.stamp  ## inject faults on five hosts under load: make chaos SEED=1 N=20
-	@$(APART) $(ON_PATH) e2e.campaign.ChaosCampaign '$(SEED)' '$(N)'
-
 compare: build/tests.stamp ## play slow hosts, chores, maintenance and membership on Docker's swarm and ours: make compare NAME=all-disks
 	@$(APART) $(SERIAL) -XX:TieredStopAtLevel=1 e2e.compare.Compare '$(SEED)' '$(N)' '$(NAME)'
-
-agents: build/tests.stamp ## kill the leader of many simulated agents: make agents N=1000
-	@$(APART) $(ON_PATH) e2e.campaign.AgentsCampaign '$(N)'
-
-leaks: build/tests.stamp  ## check that ended work leaves no memory, thread or file: make leaks N=500
-	@$(APART) $(ON_PATH) e2e.campaign.LeakCampaign '$(N)'
 
 mutants: build/tests.stamp ## plant the known bugs, or those with NAME; the tests must catch each
 	@$(APART) $(SIMULATOR) sim.Mutants "$$NAME"
