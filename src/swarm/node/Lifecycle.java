@@ -113,19 +113,15 @@ public final class Lifecycle implements AutoCloseable {
 
     // The commands.
 
-    /// Performs a client's request to change the membership. It waits for the containers of a
-    /// leave without the lock, so that the daemon can stop during a long grace period.
-    /// A refused request waits for the engine too: after a reboot, `init` starts the daemon.
+    /// Performs a client's request to change the membership. A refused request waits for the
+    /// engine too: after a reboot, `init` starts the daemon.
     public ApiResponse perform(Route.MembershipCommand command) {
         commands.incrementAndGet();
         try {
             leftovers.awaitAttempt();
             ApiResponse response = change(command);
             if (command instanceof Route.Leave && member().isEmpty()) {
-                Optional<SwarmLeave> leave = announced.getAndSet(Optional.empty());
-                if (leftovers.remove()) {
-                    leave.ifPresent(SwarmLeave::reportStopped);
-                }
+                finishLeave();
             }
             member().ifPresent(SwarmNode::awaitEngine);
             return response;
@@ -237,7 +233,7 @@ public final class Lifecycle implements AutoCloseable {
                 : ApiResponse.error(503, Messages.JOIN_GOES_ON);
     }
 
-    /// Takes this node out of its swarm. [#perform] then removes its containers.
+    /// Takes this node out of its swarm. [#finishLeave] follows.
     private ApiResponse leave(Route.Leave wanted, SwarmNode node) throws IOException {
         SwarmLeave leave = new SwarmLeave(node, node.local());
         Optional<String> refusal = wanted.force() ? Optional.empty() : leave.refusal();
@@ -255,6 +251,15 @@ public final class Lifecycle implements AutoCloseable {
             host.files().remove(StateDir.NODE_KEY);
         }
         return ApiResponse.empty(200);
+    }
+
+    /// Removes the containers, and tells the leader that they are gone. This runs without the lock,
+    /// so that the daemon can stop during a long grace period.
+    private void finishLeave() {
+        Optional<SwarmLeave> leave = announced.getAndSet(Optional.empty());
+        if (leftovers.remove()) {
+            leave.ifPresent(SwarmLeave::reportStopped);
+        }
     }
 
     /// Makes this node the only manager of the swarm in a backup.

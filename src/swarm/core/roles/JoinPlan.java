@@ -28,12 +28,12 @@ public record JoinPlan(Step step, boolean keptKey, long askedMs) {
 
     /// Returns the request that follows a reply of the leader; empty if that reply is the last.
     public Optional<JoinPlan> next(RpcReply reply) {
-        return switch (reply) {
-            case RpcReply.JoinAgain again when step == Step.FIRST ->
-                Optional.of(new JoinPlan(Step.LATER_TIME, keptKey, again.askedMs()));
-            case RpcReply.NewKeyNeeded _ when step != Step.NEW_KEY ->
-                Optional.of(new JoinPlan(Step.NEW_KEY, false, askedMs));
-            default -> Optional.empty();
-        };
+        if (reply instanceof RpcReply.JoinAgain again && step == Step.FIRST) {
+            return Optional.of(new JoinPlan(Step.LATER_TIME, keptKey, again.askedMs()));
+        }
+        if (reply instanceof RpcReply.NewKeyNeeded && step != Step.NEW_KEY) {
+            return Optional.of(new JoinPlan(Step.NEW_KEY, false, askedMs));
+        }
+        return Optional.empty();
     }
 }

@@ -3,6 +3,7 @@ package swarm.node.membership;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import swarm.ca.Certificate;
 import swarm.ca.SigningKey;
 import swarm.core.api.Route;
 import swarm.core.model.HostPort;
@@ -47,7 +48,8 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
             throw new IOException("another machine is joining with this node's key; give each "
                     + "machine a state directory of its own");
         }
-        client.checkRoot(NodeState.trust(host.files(), joined.root()));
+        Certificate root = NodeState.trust(host.files(), joined.root());
+        client.checkRoot(root);
         HostPort addr = advertised(leader.addr());
         if (joined.role() == Node.Role.MANAGER) {
             refuseLeadersAddress(addr.text(), leader.addr(), joined.managers());
