@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import swarm.runtime.IoAction;
 
 /// `swarm backup` and `swarm restore`: a backup of the running swarm is enough to continue it on
 /// another machine.
@@ -20,8 +20,17 @@ class BackupSlow {
     private static final int WORKER = 3;
     private static final String NEW = "10.77.0.9";
 
+    /// What clients do while the last service is created and the backup is made.
+    interface Load {
+        void during(List<Lab> managers, IoAction backup) throws IOException;
+    }
+
     @Test
     void swarmContinuesOnANewMachineAfterTheLossOfAllManagers() throws IOException {
+        continueOnANewMachine((_, backup) -> backup.run());
+    }
+
+    static void continueOnANewMachine(Load load) throws IOException {
         try (TestCluster cluster = TestCluster.onHosts(3, 1); Lab fresh = Lab.ofProcesses()) {
             int leader = cluster.leader(0).orElseThrow();
             Lab follower = cluster.node((leader + 1) % 3);
@@ -31,14 +40,11 @@ class BackupSlow {
             String tokens = cluster.token("worker") + cluster.token("manager");
             List<Long> tasks = cluster.node(WORKER).taskPids();
             Path file = fresh.dir().resolve("backup");
-            try (BackgroundWriters writers = new BackgroundWriters(cluster.nodes().subList(0, 3))) {
-                writers.awaitMore();
+            load.during(cluster.nodes().subList(0, 3), () -> {
                 cluster.node(leader).swarm("service", "create", "--detach", "--name", "last",
                         "--replicas", "0", "x").ok();
                 backup(follower, file).ok();
-                writers.awaitMore();
-                assertEquals(List.of(), writers.failures());
-            }
+            });
             assertEquals("rw-------",
                     PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
             for (int manager = 0; manager < 3; manager++) {
@@ -64,50 +70,6 @@ class BackupSlow {
             old.swarm("join", "--token", fresh.swarm("join-token",
                     "-q", "manager").ok().text(), NEW).ok();
             Lab.await("it is a manager again", () -> state(fresh, "node2").equals("ready"));
-        }
-    }
-
-    @Test
-    void workerThatIsNotInTheBackupKeepsItsStateAndIsToldToJoinAgain() throws IOException {
-        try (Lab old = Lab.ofProcesses().start(); Lab worker = Lab.ofProcesses().start();
-                Lab fresh = Lab.ofProcesses().start()) {
-            old.init();
-            Path file = fresh.dir().resolve("backup");
-            backup(old, file).ok();
-            String token = old.swarm("join-token", "-q", "worker").ok().text();
-            worker.swarm("join", "--token", token, old.swarm("node", "inspect", "--format",
-                    "{{.ManagerStatus.Addr}}", "self").ok().text()).ok();
-            String node = TestCluster.info(worker).str("NodeID");
-            old.kill();
-            String address = "127.0.0.2:" + Lab.freePort();
-            restore(fresh, file, "pass", address).ok();
-            refused(worker.swarm("join", "--token", token, address), "the swarm has no record of "
-                    + "it; run `java -jar " + System.getProperty("swarm.jar")
-                    + " leave`, then join again");
-            assertEquals(node, TestCluster.info(worker).str("NodeID"));
-            worker.swarm("leave").ok();
-            worker.swarm("join", "--token", token, address).ok();
-        }
-    }
-
-    /// The live processes of the tasks on the two workers that stay.
-    static List<Long> tasks(TestCluster cluster) throws IOException {
-        return Stream.concat(cluster.node(1).taskPids().stream(),
-                cluster.node(2).taskPids().stream())
-                .filter(pid -> ProcessHandle.of(pid).isPresent()).sorted().toList();
-    }
-
-    @Test
-    void swarmThatHasALeaderIsNotRestored() throws IOException {
-        try (Lab living = Lab.ofProcesses().start(); Lab copy = Lab.ofProcesses().start()) {
-            living.init();
-            Path file = copy.dir().resolve("backup");
-            backup(living, file).ok();
-            String address = "127.0.0.2:" + Lab.freePort();
-            refused(restore(copy, file, "pass", address), "it still has a leader, at 127.0.0.1:");
-            assertEquals("inactive", TestCluster.info(copy).str("LocalNodeState"));
-            living.swarm("leave", "--force").ok();
-            restore(copy, file, "pass", address).ok();
         }
     }
 

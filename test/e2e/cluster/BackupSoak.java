@@ -4,7 +4,6 @@ import static e2e.cluster.BackupSlow.backup;
 import static e2e.cluster.BackupSlow.refused;
 import static e2e.cluster.BackupSlow.restore;
 import static e2e.cluster.BackupSlow.state;
-import static e2e.cluster.BackupSlow.tasks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import e2e.CommandResult;
@@ -16,13 +15,26 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// A backup that is restored at another address.
+/// A backup that is made under load, lacks a node, or is restored at another address or too early.
 class BackupSoak {
     private static final String MEMBER = "This node is already part of a swarm. Use \"docker swarm "
             + "leave\" to leave this swarm and join another one.";
     private static final String BACK = "This node is back in its swarm.";
+
+    @Test
+    void backupUnderLoadFailsNoWriteAndIsComplete() throws IOException {
+        BackupSlow.continueOnANewMachine((managers, backup) -> {
+            try (BackgroundWriters writers = new BackgroundWriters(managers)) {
+                writers.awaitMore();
+                backup.run();
+                writers.awaitMore();
+                assertEquals(List.of(), writers.failures());
+            }
+        });
+    }
 
     /// The last host has left the swarm. Its address is none that the workers know.
     @Test
@@ -70,5 +82,49 @@ class BackupSoak {
     private static CommandResult rejoin(TestCluster cluster, int node, String token,
             String address) throws IOException {
         return cluster.node(node).swarm("join", "--token", token, address);
+    }
+
+    @Test
+    void workerThatIsNotInTheBackupKeepsItsStateAndIsToldToJoinAgain() throws IOException {
+        try (Lab old = Lab.ofProcesses().start(); Lab worker = Lab.ofProcesses().start();
+                Lab fresh = Lab.ofProcesses().start()) {
+            old.init();
+            Path file = fresh.dir().resolve("backup");
+            backup(old, file).ok();
+            String token = old.swarm("join-token", "-q", "worker").ok().text();
+            worker.swarm("join", "--token", token, old.swarm("node", "inspect", "--format",
+                    "{{.ManagerStatus.Addr}}", "self").ok().text()).ok();
+            String node = TestCluster.info(worker).str("NodeID");
+            old.kill();
+            String address = "127.0.0.2:" + Lab.freePort();
+            restore(fresh, file, "pass", address).ok();
+            refused(worker.swarm("join", "--token", token, address), "the swarm has no record of "
+                    + "it; run `java -jar " + System.getProperty("swarm.jar")
+                    + " leave`, then join again");
+            assertEquals(node, TestCluster.info(worker).str("NodeID"));
+            worker.swarm("leave").ok();
+            worker.swarm("join", "--token", token, address).ok();
+        }
+    }
+
+    /// The live processes of the tasks on the two workers that stay.
+    private static List<Long> tasks(TestCluster cluster) throws IOException {
+        return Stream.concat(cluster.node(1).taskPids().stream(),
+                cluster.node(2).taskPids().stream())
+                .filter(pid -> ProcessHandle.of(pid).isPresent()).sorted().toList();
+    }
+
+    @Test
+    void swarmThatHasALeaderIsNotRestored() throws IOException {
+        try (Lab living = Lab.ofProcesses().start(); Lab copy = Lab.ofProcesses().start()) {
+            living.init();
+            Path file = copy.dir().resolve("backup");
+            backup(living, file).ok();
+            String address = "127.0.0.2:" + Lab.freePort();
+            refused(restore(copy, file, "pass", address), "it still has a leader, at 127.0.0.1:");
+            assertEquals("inactive", TestCluster.info(copy).str("LocalNodeState"));
+            living.swarm("leave", "--force").ok();
+            restore(copy, file, "pass", address).ok();
+        }
     }
 }

@@ -1,8 +1,6 @@
 package e2e.cluster;
 
-import static e2e.cluster.BackupSlow.backup;
 import static e2e.cluster.BackupSlow.refused;
-import static e2e.cluster.BackupSlow.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,24 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import e2e.Lab;
 import e2e.TempDirectory;
 import e2e.TestEngine;
-import e2e.engine.EngineProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A restore, a join or a forced cluster that fails leaves the host as it was. A removal of old
-/// containers that fails or is interrupted is completed.
+/// A join or a forced cluster that fails leaves the host as it was. A new swarm removes the
+/// containers of the old one.
 class FailedRecoverySlow {
-    private static final String IN_USE = "the address is already in use";
+    static final String IN_USE = "the address is already in use";
 
     @AutoClose private ServerSocket otherProgram;
     private String address;
@@ -36,23 +28,6 @@ class FailedRecoverySlow {
     void occupyAnAddress() throws IOException {
         otherProgram = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.2"));
         address = "127.0.0.2:" + otherProgram.getLocalPort();
-    }
-
-    @Test
-    void failedRestoreKeepsTheContainers() throws IOException {
-        try (Lab host = Lab.ofContainers(TestEngine.address()).start()) {
-            String container = runTask(host.init(), host, "exit");
-            Path file = host.dir().resolve("backup");
-            backup(host, file).ok();
-            loseState(host);
-
-            refused(restore(host, file, "pass", address), IN_USE);
-            assertTrue(runs(host, container));
-
-            otherProgram.close();
-            restore(host, file, "pass", address).ok();
-            assertFalse(runs(host, container));
-        }
     }
 
     @Test
@@ -71,27 +46,6 @@ class FailedRecoverySlow {
             otherProgram.close();
             host.swarm(join).ok();
             Lab.await("the container is removed", () -> !runs(host, container));
-        }
-    }
-
-    @Test
-    void interruptedJoinIsCompletedAtTheNextStart() throws IOException {
-        try (ExecutorService client = Executors.newVirtualThreadPerTaskExecutor();
-                Lab leader = Lab.ofProcesses().start();
-                Lab host = Lab.ofContainers(TestEngine.address()).start()) {
-            leader.init();
-            String[] join = {"join", "--token", token(leader, "worker"), managerAddress(leader)};
-            host.swarm(join).ok();
-            String container = runTask(leader, host, "echo stopping");
-            loseState(host);
-
-            client.submit(() -> host.swarm(join));
-            Lab.await("the join stops the container",
-                    () -> host.with("docker", "logs", container).out().contains("stopping"));
-            host.kill();
-            host.start();
-            Lab.await("the container is removed", () -> !host.with("docker", "ps", "--all",
-                    "--quiet").ok().lines().contains(container));
         }
     }
 
@@ -116,70 +70,6 @@ class FailedRecoverySlow {
     }
 
     @Test
-    void stuckContainerIsReportedUntilItIsRemoved() throws IOException {
-        try (StuckContainerEngine engine = new StuckContainerEngine(TestEngine.address());
-                Lab leader = Lab.ofProcesses().start();
-                Lab host = Lab.ofContainers(engine.host()).start()) {
-            joinAsWorker(leader.init(), host);
-            String other = runTask(leader, host, "exit");
-            String stuck = runTask(leader, host, "exit");
-            loseState(host);
-            engine.stuck = Optional.of(stuck);
-
-            joinAsWorker(leader, host);
-            Lab.await("the other is removed", () -> !runs(host, other));
-            Lab.await("the manager reports it", () -> reportsStuckContainer(leader));
-            assertTrue(runs(host, runTask(leader, host, "exit", "10s", host.nodeId())));
-
-            host.stop();
-            engine.answer = new CompletableFuture<>();
-            host.start();
-            assertTrue(runs(host, runTask(leader, host, "exit", "10s", host.nodeId())),
-                    "while the removal hangs");
-            engine.answer.complete(null);
-            Lab.await("the manager reports it again", () -> reportsStuckContainer(leader));
-
-            engine.stuck = Optional.empty();
-            Lab.await("the problem ends", () -> !reportsStuckContainer(leader));
-            assertFalse(runs(host, stuck));
-        }
-    }
-
-    @Test
-    void recoveredEngineLosesTheOldWriterBeforeItGetsANewOne() throws IOException {
-        try (EngineProxy engine = new EngineProxy(TestEngine.address());
-                Lab leader = Lab.ofProcesses().start();
-                Lab host = Lab.ofContainers(engine.host()).start()) {
-            joinAsWorker(leader.init(), host);
-            String slowToStop = runTask(leader, host, "echo stopping");
-            loseState(host);
-            engine.set(EngineProxy.Condition.GONE);
-            joinAsWorker(leader, host);
-
-            engine.set(EngineProxy.Condition.WELL);
-            runTask(leader, host, "exit");
-            assertFalse(runs(host, slowToStop));
-        }
-    }
-
-    @Test
-    void restoreWithoutAnEngineRemovesTheContainersLater() throws IOException {
-        try (EngineProxy engine = new EngineProxy(TestEngine.address());
-                Lab host = Lab.ofContainers(engine.host()).start()) {
-            Path file = host.dir().resolve("backup");
-            backup(host.init(), file).ok();
-            String container = runTask(host, host, "exit");
-            loseState(host);
-            engine.set(EngineProxy.Condition.GONE);
-            otherProgram.close();
-            restore(host, file, "pass", address).ok();
-
-            engine.set(EngineProxy.Condition.WELL);
-            Lab.await("the container is removed", () -> !runs(host, container));
-        }
-    }
-
-    @Test
     void failedForceKeepsTheCluster() throws IOException {
         try (Lab manager = Lab.ofProcesses().start()) {
             String before = manager.init().swarm("node", "ls").ok().text();
@@ -196,16 +86,16 @@ class FailedRecoverySlow {
     }
 
     /// Runs a task with a volume and a command for its stop signal. Returns its container's id.
-    private static String runTask(Lab manager, Lab host, String onStop) throws IOException {
+    static String runTask(Lab manager, Lab host, String onStop) throws IOException {
         return runTask(manager, host, onStop, "10s");
     }
 
-    private static String runTask(Lab manager, Lab host, String onStop, String grace)
+    static String runTask(Lab manager, Lab host, String onStop, String grace)
             throws IOException {
         return runTask(manager, host, onStop, grace, volume(host));
     }
 
-    private static String runTask(Lab manager, Lab host, String onStop, String grace, String volume)
+    static String runTask(Lab manager, Lab host, String onStop, String grace, String volume)
             throws IOException {
         manager.swarm("service", "create", "--quiet", "--no-resolve-image", "--update-monitor",
                 "1ms", "--constraint", "node.id==" + host.nodeId(), "--stop-grace-period", grace,
@@ -219,30 +109,25 @@ class FailedRecoverySlow {
         return host.dir().getFileName().toString();
     }
 
-    private static boolean runs(Lab host, String container) throws IOException {
+    static boolean runs(Lab host, String container) throws IOException {
         return host.with("docker", "ps", "--quiet").ok().lines().contains(container);
     }
 
-    private static boolean reportsStuckContainer(Lab manager) throws IOException {
-        return manager.swarm("status", "--format", "json").out()
-                .contains(StuckContainerEngine.ERROR);
-    }
-
-    private static void joinAsWorker(Lab manager, Lab host) throws IOException {
+    static void joinAsWorker(Lab manager, Lab host) throws IOException {
         host.swarm("join", "--token", token(manager, "worker"), managerAddress(manager)).ok();
     }
 
-    private static void loseState(Lab host) throws IOException {
+    static void loseState(Lab host) throws IOException {
         host.kill();
         TempDirectory.remove(host.state());
         host.start();
     }
 
-    private static String token(Lab manager, String role) throws IOException {
+    static String token(Lab manager, String role) throws IOException {
         return manager.swarm("join-token", "--quiet", role).ok().text();
     }
 
-    private static String managerAddress(Lab manager) throws IOException {
+    static String managerAddress(Lab manager) throws IOException {
         return manager.swarm("node", "inspect", "--format", "{{.ManagerStatus.Addr}}", "self")
                 .ok().text();
     }

@@ -3,15 +3,12 @@ package e2e.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import e2e.ApiClient;
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,7 +16,6 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import swarm.core.model.ClusterSpec;
 
 /// A swarm of several nodes: they join by token, any manager answers, and the tasks of a lost node
 /// are moved to other nodes.
@@ -95,42 +91,5 @@ class ManySlow {
                 || node.equals(after.get(task)), task + " was disturbed: " + after));
         shared.start(leader);
         shared.awaitStates(TreeMap::new);
-    }
-
-    @Test
-    void tasksOfALostWorkerAreRescheduled() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 2)) {
-            cluster.createWeb(0);
-            cluster.node(2).killWithTasks();
-            cluster.awaitStates(() -> new TreeMap<>(Map.of(2, "down")));
-            cluster.awaitRescheduled(0, 2);
-            cluster.start(2);
-            cluster.awaitStates(TreeMap::new);
-            assertEquals(new TreeSet<>(List.of(cluster.id(0), cluster.id(1))),
-                    new TreeSet<>(cluster.runningTasks(0).values()));
-        }
-    }
-
-    /// The leader's log then begins after the manager's last entry, so only a snapshot
-    /// can bring it up to date.
-    @Test
-    void managerThatMissedCompactedEntriesGetsASnapshot() throws IOException {
-        try (TestCluster cluster = TestCluster.of(3, 0); ApiClient api =
-                new ApiClient(cluster.node(0))) {
-            cluster.node(0).swarm("update", "--snapshot-interval", "50").ok();
-            int away = 1;
-            cluster.node(away).kill();
-            long writes = ClusterSpec.initial().raft().logEntriesForSlowFollowers() + 100;
-            for (long i = 0; i < writes; i++) {
-                api.ask("POST", "/services/create", "{\"Name\":\"s" + i + "\",\"TaskTemplate\":{"
-                        + "\"ContainerSpec\":{\"Image\":\"x\"}},\"Mode\":{\"Replicated\":"
-                        + "{\"Replicas\":0}}}").ok();
-            }
-            cluster.start(away);
-            cluster.awaitStates(TreeMap::new);
-            cluster.node(2).kill();
-            Lab.await("the two that are left hold everything",
-                    () -> cluster.list(away, "/services").size() == writes);
-        }
     }
 }

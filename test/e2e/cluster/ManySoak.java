@@ -2,14 +2,18 @@ package e2e.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import e2e.ApiClient;
 import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import swarm.core.model.ClusterSpec;
 
-/// Nodes that return to their swarm.
+/// Nodes that are lost, and return to their swarm.
 class ManySoak {
     @Test
     void rejoinedNodeKeepsItsRecord() throws IOException {
@@ -46,6 +50,43 @@ class ManySoak {
             }
             cluster.awaitStates(TreeMap::new);
             assertEquals(before, cluster.runningTasks(1), cluster.logs());
+        }
+    }
+
+    @Test
+    void tasksOfALostWorkerAreRescheduled() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 2)) {
+            cluster.createWeb(0);
+            cluster.node(2).killWithTasks();
+            cluster.awaitStates(() -> new TreeMap<>(Map.of(2, "down")));
+            cluster.awaitRescheduled(0, 2);
+            cluster.start(2);
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(new TreeSet<>(List.of(cluster.id(0), cluster.id(1))),
+                    new TreeSet<>(cluster.runningTasks(0).values()));
+        }
+    }
+
+    /// The leader's log then begins after the manager's last entry, so only a snapshot
+    /// can bring it up to date.
+    @Test
+    void managerThatMissedCompactedEntriesGetsASnapshot() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 0); ApiClient api =
+                new ApiClient(cluster.node(0))) {
+            cluster.node(0).swarm("update", "--snapshot-interval", "50").ok();
+            int away = 1;
+            cluster.node(away).kill();
+            long writes = ClusterSpec.initial().raft().logEntriesForSlowFollowers() + 100;
+            for (long i = 0; i < writes; i++) {
+                api.ask("POST", "/services/create", "{\"Name\":\"s" + i + "\",\"TaskTemplate\":{"
+                        + "\"ContainerSpec\":{\"Image\":\"x\"}},\"Mode\":{\"Replicated\":"
+                        + "{\"Replicas\":0}}}").ok();
+            }
+            cluster.start(away);
+            cluster.awaitStates(TreeMap::new);
+            cluster.node(2).kill();
+            Lab.await("the two that are left hold everything",
+                    () -> cluster.list(away, "/services").size() == writes);
         }
     }
 }

@@ -15,71 +15,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
-import swarm.runtime.Time;
 
 /// Two of three managers are killed. The remaining manager reports that in every command, shows its
 /// own copy of the state on request, and changes nothing. The worker's tasks continue. When one
 /// manager comes back, everything works again.
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NoQuorumSlow {
     private static final int WORKER = 3;
-
-    /// The swarm of the ordered tests. Each of them also passes on a new one.
-    private static TestCluster shared;
-
-    @BeforeAll static void formSwarm() throws IOException {
-        shared = TestCluster.of(3, 1);
-    }
-
-    @AfterAll static void close() throws IOException {
-        if (shared != null) {
-            shared.close();
-        }
-    }
-
-    @Order(1)
-    @Test
-    void socketAnswersOnceTheLeaderIsKnown() throws IOException {
-        for (int node = 0; node < 3; node++) {
-            shared.node(node).kill();
-            long begun = Time.now();
-            shared.start(node);
-            // A starved daemon serves without a leader after 5 s.
-            boolean waitIsOver = Time.now() - begun > 5_000;
-            String error = TestCluster.info(shared.node(node)).str("Error");
-            assertTrue(error.isEmpty() || waitIsOver, error);
-            assertFalse(error.contains("--force-new-cluster"), error);
-        }
-    }
-
-    @Order(2)
-    @Test
-    void leaderWithoutQuorumNamesTheMissingManagers() throws IOException {
-        shared.awaitStates(TreeMap::new);
-        lose(shared, shared.leader(0).orElseThrow());
-    }
-
     private static final String[] SLEEP = {"x", "sleep", "1000001"};
 
-    /// The record of the other node still says that it is ready, because there is no leader.
     @Test
-    void leaveWithoutQuorumIsRefusedWithARemedy() throws IOException {
-        try (TestCluster cluster = TestCluster.of(2, 0)) {
-            CommandResult leaving = cluster.node(0).swarm("leave");
-            assertTrue(leaving.err().contains("The swarm goes on with one manager"), leaving.err());
-            cluster.node(1).killWithTasks();
-            CommandResult stays = cluster.node(0).swarm("leave");
-            assertNotEquals(0, stays.status());
-            assertTrue(stays.err().contains("will be inaccessible"), stays.err());
-            assertTrue(stays.err().contains("init --force-new-cluster`"), stays.err());
-            cluster.node(0).swarm("init", "--force-new-cluster").ok();
-            assertEquals(1, TestCluster.info(cluster.node(0)).num("Managers"));
+    void leaderWithoutQuorumNamesTheMissingManagers() throws IOException {
+        try (TestCluster cluster = TestCluster.of(3, 1)) {
+            lose(cluster, cluster.leader(0).orElseThrow());
         }
     }
 

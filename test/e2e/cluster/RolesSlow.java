@@ -9,12 +9,9 @@ import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -23,14 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import swarm.ca.Certificate;
 import swarm.ca.NodeSubject;
 import swarm.ca.SigningRequest;
 import swarm.ca.Tls;
 import swarm.core.model.Epoch;
-import swarm.core.model.HostPort;
 import swarm.core.model.Node;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
@@ -43,13 +38,12 @@ import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.json.Json;
 import swarm.json.RecordCodec;
-import swarm.runtime.IoAction;
 
 /// Changes of roles while the daemons run: workers become managers and managers become workers,
 /// while their containers keep running. Nodes that are removed notice it.
 class RolesSlow {
     private static final int REPLICAS = 6;
-    private static final long DIAL_MS = 60_000;
+    static final long DIAL_MS = 60_000;
 
     @Test
     void workerBecomesAManagerAndAWorkerAgainWhileItsTasksRun() throws IOException {
@@ -75,71 +69,6 @@ class RolesSlow {
             Lab.await("its certificate follows",
                     () -> certified(cluster, 1) == NodeSubject.Role.WORKER);
             assertEquals(before, pids(cluster, 2), cluster.logs());
-        }
-    }
-
-    /// Docker's client does not wait by itself.
-    @Test
-    void eachCommandOfAScriptSeesTheEffectOfTheOneBefore() throws IOException {
-        try (TestCluster cluster = TestCluster.withDefaults(3, 0)) {
-            script(cluster, """
-                    2 node update --availability drain node3
-                    2 node update --role worker node3
-                    3 swarm leave
-                    2 node rm node3""");
-            cluster.join(2, cluster.token("worker")).ok();
-            script(cluster, """
-                    2 node update --role manager node3
-                    3 node update --role worker node2
-                    3 node update --role manager node2
-                    2 node update --availability drain node1
-                    1 node update --role worker node1
-                    1 swarm leave
-                    2 node rm node1
-                    3 node update --role worker node3
-                    2 node rm --force node3""");
-            assertEquals(1, cluster.list(1, "/nodes").size());
-        }
-    }
-
-    /// Runs commands, each on the node whose number begins its line.
-    private static void script(TestCluster cluster, String lines) throws IOException {
-        for (String line : lines.lines().toList()) {
-            CommandResult result =
-                    cluster.node(line.charAt(0) - '1').docker(line.substring(2).split(" "));
-            assertEquals(0, result.status(), line + ": " + result.err() + cluster.logs());
-        }
-    }
-
-    @Test
-    void failedPromotionIsReportedWithItsReason() throws IOException {
-        try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
-            HostPort port = HostPort.of(cluster.address(1), 0).orElseThrow();
-            try (ServerSocket _ = new ServerSocket(port.port(), 1,
-                    InetAddress.ofLiteral(port.host()))) {
-                CommandResult promoted = cluster.node(0).swarm("node", "promote", "node2");
-                assertEquals(1, promoted.status());
-                assertTrue(promoted.err().contains("this node cannot become a manager: "),
-                        promoted.err());
-            }
-            awaitManagers(cluster, 0, 0, 1);
-            Lab.await("nothing is wrong any more", () -> cluster.node(0).swarm("node", "inspect",
-                    "--format", "{{.Status.Message}}", "node2").ok().text().isEmpty());
-        }
-    }
-
-    @Test
-    void newManagerCanLeave() throws Exception {
-        try (TestCluster cluster = TestCluster.withDefaults(1, 2)) {
-            duringRoleChange(cluster, "manager",
-                    () -> cluster.node(1).swarm("leave", "--force").ok());
-            cluster.awaitStates(() -> new TreeMap<>(Map.of(1, "down")));
-            awaitManagers(cluster, 0, 0);
-            cluster.node(0).swarm("node", "promote", "node3").ok();
-            cluster.node(2).swarm("leave", "--force").ok();
-            awaitManagers(cluster, 0, 0);
-            cluster.join(1, cluster.token("manager")).ok();
-            awaitManagers(cluster, 0, 0, 1);
         }
     }
 
@@ -175,49 +104,6 @@ class RolesSlow {
         }
     }
 
-    /// Simulates a power failure after the managers removed the node and
-    /// before it deleted its state.
-    @Test
-    void interruptedLeaveIsFinishedAtTheNextStart() throws IOException {
-        try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
-            Lab left = cluster.node(1);
-            Path before = left.state().resolveSibling("before");
-            CommandResult.run("cp", "-a", left.state().toString(), before.toString()).ok();
-            left.swarm("leave").ok();
-            left.kill();
-            CommandResult.run("rm", "-r", left.state().toString()).ok();
-            CommandResult.run("mv", before.toString(), left.state().toString()).ok();
-            cluster.start(1);
-            Lab.await("it is in no swarm", () ->
-                    TestCluster.info(left).str("LocalNodeState").equals("inactive"));
-            cluster.join(1, cluster.token("worker")).ok();
-            cluster.awaitStates(TreeMap::new);
-        }
-    }
-
-    /// The removed manager still has its certificate, and claims to have started a new epoch.
-    @Test
-    void removedManagerEndsNoEpoch() throws Exception {
-        try (TestCluster cluster = TestCluster.withDefaults(3, 0)) {
-            Dialer honest = dialer(cluster.node(2), 0);
-            Dialer liar = dialer(cluster.node(2), 1);
-            cluster.node(0).swarm("node", "demote", "node3").ok();
-            awaitManagers(cluster, 0, 0, 1);
-            cluster.node(0).swarm("node", "rm", "--force", "node3").ok();
-            for (int there = 0; there < 2; there++) {
-                String asked = cluster.address(there);
-                Lab.await("node3 is unknown there", () -> assertThrows(IOException.class, () ->
-                        honest.dial(asked, Protocol.AGENT, DIAL_MS)).getMessage()
-                        .contains("is not part of the swarm"));
-                assertThrows(IOException.class, () -> liar.dial(asked, Protocol.ASK, DIAL_MS));
-            }
-            for (int there = 0; there < 2; there++) {
-                assertEquals("", TestCluster.info(cluster.node(there)).str("Error"));
-            }
-            cluster.node(0).swarm("service", "create", "--detach", "--name", "after", "x").ok();
-        }
-    }
-
     @Test
     void leaderDialsNoAddressForANodeThatMayNotBecomeAManager() throws Exception {
         try (TestCluster cluster = TestCluster.withDefaults(1, 1);
@@ -238,7 +124,7 @@ class RolesSlow {
 
     /// A dialer with the node's current certificate, which claims an epoch number
     /// that is higher by `later`.
-    private static Dialer dialer(Lab lab, int later) throws Exception {
+    static Dialer dialer(Lab lab, int later) throws Exception {
         Certificate root = Certificate.listFromPem(Files.readString(
                 lab.state().resolve("root.crt"))).getFirst();
         Tls tls = Tls.of(IdentitySlow.identity(lab), root, InstantSource.system(),
@@ -248,19 +134,6 @@ class RolesSlow {
         Epoch output = new Epoch(now.number() + later, now.lineage(), now.by(), now.since());
         return new Dialer(new HandshakeConfig(() -> tls,
                 new EpochTracker(new SavedEpoch(output, Optional.empty()), _ -> { })));
-    }
-
-    /// Gives node2 a role, and acts as soon as that is stored.
-    static void duringRoleChange(TestCluster cluster, String role, IoAction action)
-            throws Exception {
-        Lab manager = cluster.node(0);
-        FutureTask<CommandResult> update =
-                new FutureTask<>(() -> manager.swarm("node", "update", "--role", role, "node2"));
-        Thread.ofVirtual().start(update);
-        Lab.await("the role is stored", () -> manager.swarm("node", "inspect", "--format",
-                "{{.Spec.Role}}", "node2").text().equals(role));
-        action.run();
-        update.get().ok();
     }
 
     static void refused(TestCluster cluster, String why, String... args)

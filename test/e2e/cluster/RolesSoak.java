@@ -1,12 +1,14 @@
 package e2e.cluster;
 
+import static e2e.cluster.RolesSlow.DIAL_MS;
 import static e2e.cluster.RolesSlow.awaitManagers;
 import static e2e.cluster.RolesSlow.awaitWorker;
 import static e2e.cluster.RolesSlow.create;
+import static e2e.cluster.RolesSlow.dialer;
 import static e2e.cluster.RolesSlow.managers;
 import static e2e.cluster.RolesSlow.pids;
-import static e2e.cluster.RolesSlow.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.ApiClient;
@@ -14,13 +16,21 @@ import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import swarm.core.model.HostPort;
+import swarm.io.wire.Dialer;
+import swarm.io.wire.Protocol;
+import swarm.runtime.IoAction;
 
-/// Changes of roles that overlap with each other or with faults.
+/// Changes of roles that follow each other closely, or overlap with each other or with faults.
 class RolesSoak {
     @Test
     void leaderDemotesItselfAndTheOtherManagerLeads() throws IOException {
@@ -80,9 +90,9 @@ class RolesSoak {
         try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
             TreeMap<String, Long> before = create(cluster);
             for (int round = 0; round < 3; round++) {
-                RolesSlow.duringRoleChange(cluster, "manager", () -> again(cluster, 1));
+                duringRoleChange(cluster, "manager", () -> again(cluster, 1));
                 awaitManagers(cluster, 0, 0, 1);
-                RolesSlow.duringRoleChange(cluster, "worker", () -> again(cluster, 1));
+                duringRoleChange(cluster, "worker", () -> again(cluster, 1));
                 awaitWorker(cluster, 1);
                 awaitManagers(cluster, 0, 0);
             }
@@ -127,6 +137,127 @@ class RolesSoak {
         } catch (IOException killed) {
             // The test checks the state of the node, not the result of the command.
             return;
+        }
+    }
+
+    /// Docker's client does not wait by itself.
+    @Test
+    void eachCommandOfAScriptSeesTheEffectOfTheOneBefore() throws IOException {
+        try (TestCluster cluster = TestCluster.withDefaults(3, 0)) {
+            script(cluster, """
+                    2 node update --availability drain node3
+                    2 node update --role worker node3
+                    3 swarm leave
+                    2 node rm node3""");
+            cluster.join(2, cluster.token("worker")).ok();
+            script(cluster, """
+                    2 node update --role manager node3
+                    3 node update --role worker node2
+                    3 node update --role manager node2
+                    2 node update --availability drain node1
+                    1 node update --role worker node1
+                    1 swarm leave
+                    2 node rm node1
+                    3 node update --role worker node3
+                    2 node rm --force node3""");
+            assertEquals(1, cluster.list(1, "/nodes").size());
+        }
+    }
+
+    /// Runs commands, each on the node whose number begins its line.
+    private static void script(TestCluster cluster, String lines) throws IOException {
+        for (String line : lines.lines().toList()) {
+            CommandResult result =
+                    cluster.node(line.charAt(0) - '1').docker(line.substring(2).split(" "));
+            assertEquals(0, result.status(), line + ": " + result.err() + cluster.logs());
+        }
+    }
+
+    @Test
+    void failedPromotionIsReportedWithItsReason() throws IOException {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
+            HostPort port = HostPort.of(cluster.address(1), 0).orElseThrow();
+            try (ServerSocket _ = new ServerSocket(port.port(), 1,
+                    InetAddress.ofLiteral(port.host()))) {
+                CommandResult promoted = cluster.node(0).swarm("node", "promote", "node2");
+                assertEquals(1, promoted.status());
+                assertTrue(promoted.err().contains("this node cannot become a manager: "),
+                        promoted.err());
+            }
+            awaitManagers(cluster, 0, 0, 1);
+            Lab.await("nothing is wrong any more", () -> cluster.node(0).swarm("node", "inspect",
+                    "--format", "{{.Status.Message}}", "node2").ok().text().isEmpty());
+        }
+    }
+
+    @Test
+    void newManagerCanLeave() throws Exception {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 2)) {
+            duringRoleChange(cluster, "manager",
+                    () -> cluster.node(1).swarm("leave", "--force").ok());
+            cluster.awaitStates(() -> new TreeMap<>(Map.of(1, "down")));
+            awaitManagers(cluster, 0, 0);
+            cluster.node(0).swarm("node", "promote", "node3").ok();
+            cluster.node(2).swarm("leave", "--force").ok();
+            awaitManagers(cluster, 0, 0);
+            cluster.join(1, cluster.token("manager")).ok();
+            awaitManagers(cluster, 0, 0, 1);
+        }
+    }
+
+    /// Simulates a power failure after the managers removed the node and
+    /// before it deleted its state.
+    @Test
+    void interruptedLeaveIsFinishedAtTheNextStart() throws IOException {
+        try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
+            Lab left = cluster.node(1);
+            Path before = left.state().resolveSibling("before");
+            CommandResult.run("cp", "-a", left.state().toString(), before.toString()).ok();
+            left.swarm("leave").ok();
+            left.kill();
+            CommandResult.run("rm", "-r", left.state().toString()).ok();
+            CommandResult.run("mv", before.toString(), left.state().toString()).ok();
+            cluster.start(1);
+            Lab.await("it is in no swarm", () ->
+                    TestCluster.info(left).str("LocalNodeState").equals("inactive"));
+            cluster.join(1, cluster.token("worker")).ok();
+            cluster.awaitStates(TreeMap::new);
+        }
+    }
+
+    /// Gives node2 a role, and acts as soon as that is stored.
+    private static void duringRoleChange(TestCluster cluster, String role, IoAction action)
+            throws Exception {
+        Lab manager = cluster.node(0);
+        FutureTask<CommandResult> update =
+                new FutureTask<>(() -> manager.swarm("node", "update", "--role", role, "node2"));
+        Thread.ofVirtual().start(update);
+        Lab.await("the role is stored", () -> manager.swarm("node", "inspect", "--format",
+                "{{.Spec.Role}}", "node2").text().equals(role));
+        action.run();
+        update.get().ok();
+    }
+
+    /// The removed manager still has its certificate, and claims to have started a new epoch.
+    @Test
+    void removedManagerEndsNoEpoch() throws Exception {
+        try (TestCluster cluster = TestCluster.withDefaults(3, 0)) {
+            Dialer honest = dialer(cluster.node(2), 0);
+            Dialer liar = dialer(cluster.node(2), 1);
+            cluster.node(0).swarm("node", "demote", "node3").ok();
+            awaitManagers(cluster, 0, 0, 1);
+            cluster.node(0).swarm("node", "rm", "--force", "node3").ok();
+            for (int there = 0; there < 2; there++) {
+                String asked = cluster.address(there);
+                Lab.await("node3 is unknown there", () -> assertThrows(IOException.class, () ->
+                        honest.dial(asked, Protocol.AGENT, DIAL_MS)).getMessage()
+                        .contains("is not part of the swarm"));
+                assertThrows(IOException.class, () -> liar.dial(asked, Protocol.ASK, DIAL_MS));
+            }
+            for (int there = 0; there < 2; there++) {
+                assertEquals("", TestCluster.info(cluster.node(there)).str("Error"));
+            }
+            cluster.node(0).swarm("service", "create", "--detach", "--name", "after", "x").ok();
         }
     }
 }
