@@ -1,13 +1,10 @@
 package e2e.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import e2e.CommandResult;
 import e2e.Lab;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,13 +12,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// How `swarm backup` and `swarm restore` treat locales, terminals, pipes and special files. The
-/// one daemon is in a swarm, so it refuses each backup that the command has opened.
+/// How `swarm backup` and `swarm restore` treat locales and special files. The one daemon is in a
+/// swarm, so it refuses each backup that the command has opened.
 class BackupFileSlow {
-    private static final String OPENED = "already part of a swarm";
+    static final String OPENED = "already part of a swarm";
     private static final String WRONG = "this is not the passphrase";
 
-    private static Lab lab;
+    static Lab lab;
 
     @BeforeAll static void start() throws IOException {
         lab = Lab.ofProcesses();
@@ -34,13 +31,13 @@ class BackupFileSlow {
 
     /// Runs a script in a new directory, without a locale, and returns all of its output. The
     /// script is read from a file, because this JVM encodes arguments by its own locale.
-    private static String run(String script) throws IOException {
+    static String run(String script) throws IOException {
         Path dir = Files.createTempDirectory(lab.dir(), "run");
         Path file = Files.writeString(dir.resolveSibling("script"), script);
         return lab.shell("cd " + dir + "; export LC_ALL=C; set +e; . " + file + " 2>&1").out();
     }
 
-    private static void assertHas(String text, String output) {
+    static void assertHas(String text, String output) {
         assertTrue(output.contains(text), output);
     }
 
@@ -55,14 +52,6 @@ class BackupFileSlow {
         assertEquals(3, lines.size(), lines.toString());
         assertHas(WRONG, lines.get(1));
         assertHas(OPENED, lines.get(2));
-    }
-
-    @Test
-    void weakenedPassphraseOfTheThirdReleaseIsNamed() throws IOException {
-        String output = run("echo пароль | LC_ALL=C.UTF-8 swarm restore '" + System.getProperty(
-                "test.dir") + "/golden/state/023258c-passphrases/ascii-locale.backup'");
-        assertHas("with a weakened passphrase", output);
-        assertHas(OPENED, output);
     }
 
     @Test
@@ -85,43 +74,5 @@ class BackupFileSlow {
                 swarm restore /dev/zero
                 cat other; find . -mindepth 1 -printf '%f %y\\n' | sort
                 """));
-    }
-
-    @Test
-    void dashIsStandardOutputAndInput() throws IOException {
-        List<String> lines = run("""
-                (echo pass; echo pass | swarm backup -) | swarm restore -
-                echo pass | swarm backup - >/dev/full; echo status $?; ls
-                """).lines().toList();
-        assertEquals(4, lines.size(), lines.toString());
-        assertHas(OPENED, lines.get(1));
-        assertHas("cannot write the backup to standard output: No space left", lines.get(2));
-        assertEquals("status 1", lines.get(3));
-    }
-
-    /// `script` provides the terminal. Each line is typed when its prompt is shown.
-    @Test
-    void terminalIsAskedWithoutEchoWhileTheBackupIsPiped() throws IOException {
-        String swarm = "'" + Lab.java() + "' -XX:TieredStopAtLevel=1 -jar '"
-                + System.getProperty("swarm.jar") + "' -H " + lab.host();
-        Path file = lab.dir().resolve("typed");
-        Path screen = lab.dir().resolve("screen");
-        Process terminal = new ProcessBuilder("script", "-qfc", "export LC_ALL=C; " + swarm
-                + " backup - >" + file + "; " + swarm + " restore - <" + file + "; stty -a",
-                "/dev/null").redirectOutput(screen.toFile()).start();
-        try {
-            for (String prompt : List.of("backup: ", "Again: ", "unlock key: ")) {
-                Lab.await(prompt, () -> Files.readString(screen).endsWith(prompt));
-                terminal.getOutputStream().write("пароль\n".getBytes(StandardCharsets.UTF_8));
-                terminal.getOutputStream().flush();
-            }
-            assertTrue(CommandResult.await(terminal, Lab.PATIENCE_S));
-        } finally {
-            terminal.destroyForcibly();
-        }
-        String shown = Files.readString(screen);
-        assertHas(OPENED, shown);
-        assertHas(" echo ", shown);
-        assertFalse(shown.contains("пароль") || shown.contains("weakened"), shown);
     }
 }

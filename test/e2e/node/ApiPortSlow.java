@@ -4,48 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import e2e.ApiClient;
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TlsFiles;
 import java.io.IOException;
-import java.net.Socket;
-import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The API over TLS: who gets in, what strangers can do to the others, and wrong settings.
-class ApiPortSlow {
-    /// More than the socket's server takes.
-    private static final int STRANGERS = 1_100;
-    /// The beginning of a handshake record of 512 bytes.
-    private static final byte[] HALF_A_HELLO = {22, 3, 1, 2, 0, 1};
-
-    private Lab lab;
-    private TlsFiles files;
-    private int port;
-    private String address;
-
-    @BeforeEach
-    void open() throws IOException {
-        lab = Lab.ofProcesses();
-        files = TlsFiles.make(lab.dir().resolve("tls"), TlsFiles.EC, "127.0.0.1");
-        port = Lab.freePort();
-        address = "127.0.0.1:" + port;
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        lab.close();
-    }
-
+/// The API over TLS: who gets in, and wrong settings.
+class ApiPortSlow extends ApiPortFixture {
     @Test
     void onlyClientsOfTheCaGetIn() throws IOException {
         lab.start(files.flags(address));
@@ -74,22 +45,6 @@ class ApiPortSlow {
         assertTrue(getsIn("-tls1_3", files.file("cert.pem"), files.file("key.pem")));
     }
 
-    /// docker-machine writes PKCS #1, and openssl by Docker's manual PKCS #8. The daemon has the
-    /// unit's variables here, and only the modules of the bundle's runtime.
-    @Test
-    void rsaKeysOfBothFormsAreRead() throws IOException {
-        for (String form : List.of("-traditional", "")) {
-            files = TlsFiles.make(files.dir(), "genrsa " + form + " -out key 2048", "127.0.0.1");
-            lab.start(List.of("env", "SWARM_API_ADDR=:" + port,
-                    "JDK_JAVA_OPTIONS=--limit-modules=java.base,jdk.net",
-                    "SWARM_TLSCACERT=" + files.file("ca.pem"),
-                    "SWARM_TLSCERT=" + files.file("server.pem"),
-                    "SWARM_TLSKEY=" + files.file("server-key.pem")));
-            assertTrue(getsIn("-tls1_3", files.file("cert.pem"), files.file("key.pem")), form);
-            assertEquals(0, lab.stop());
-        }
-    }
-
     @Test
     void ownCommandWorksFromAfarAndSaysWhyNot() throws IOException {
         assertSays(swarm(files, "init"), "Connection refused. Is it running with --api-addr?");
@@ -105,39 +60,6 @@ class ApiPortSlow {
                 StandardCopyOption.REPLACE_EXISTING);
         assertSays(swarm(other, "node", "ls"), "refuses the certificate");
         assertSays(swarm(new TlsFiles(lab.dir()), "node", "ls"), "no file " + lab.dir());
-    }
-
-    @Test
-    void silentAndSlowStrangersKeepNobodyOutAndAreDropped() throws IOException {
-        lab.start(files.flags(address)).init();
-        List<Socket> strangers = new ArrayList<>();
-        try (ApiClient local = new ApiClient(lab)) {
-            for (int i = 0; i < STRANGERS; i++) {
-                strangers.add(new Socket("127.0.0.1", port));
-                strangers.getLast().getOutputStream().write(HALF_A_HELLO, 0,
-                        i % 2 * HALF_A_HELLO.length);
-            }
-            local.ask("POST", "/configs/create", "{\"Name\":\"c\",\"Data\":\"YQ==\"}").ok();
-            Lab.await("a client gets in", () ->
-                    getsIn("-tls1_3", files.file("cert.pem"), files.file("key.pem")));
-            for (Socket stranger : strangers) {
-                awaitEnd(stranger);
-            }
-        } finally {
-            for (Socket stranger : strangers) {
-                stranger.close();
-            }
-        }
-        assertTrue(lab.logText().split("was not let in").length < STRANGERS / 10, lab.logTail());
-    }
-
-    private static void awaitEnd(Socket socket) throws IOException {
-        socket.setSoTimeout((int) Lab.PATIENCE_S * 1_000);
-        try {
-            socket.getInputStream().readAllBytes();
-        } catch (SocketException reset) {
-            return;
-        }
     }
 
     @Test
@@ -172,14 +94,5 @@ class ApiPortSlow {
     private CommandResult swarm(TlsFiles of, String... words) throws IOException {
         return lab.shell("export SWARM_HOST=tcp://" + address + " DOCKER_TLS_VERIFY=1 "
                 + "DOCKER_CERT_PATH=" + of.dir() + "; swarm '" + String.join("' '", words) + "'");
-    }
-
-    /// Whether a ping is answered. Unlike other clients, openssl sends a certificate whatever CA
-    /// the server names.
-    private boolean getsIn(String version, String certificate, String key) throws IOException {
-        return lab.shell("printf 'GET /_ping HTTP/1.1\\r\\nHost: h\\r\\nConnection: close\\r\\n"
-                + "\\r\\n' | openssl s_client -quiet -connect " + address + " " + version
-                + (key.isEmpty() ? "" : " -cert " + certificate + " -key " + key))
-                .out().startsWith("HTTP/1.1 200");
     }
 }

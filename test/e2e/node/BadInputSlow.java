@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /// For input that it cannot use, a daemon prints one clear sentence and ends with a status other
 /// than 0. Existing data stays unchanged. F05, F08.
 class BadInputSlow {
-    private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
+    static final boolean ROOT = "root".equals(System.getProperty("user.name"));
 
     @Test
     void secondDaemonOnTheSameDirectoryIsRefused() throws IOException {
@@ -198,28 +197,6 @@ class BadInputSlow {
     }
 
     @Test
-    void fullDiskRefusesInitAndLeavesNoHalfSwarm() throws IOException {
-        TestEngine.need(ROOT, "mounting a small disk needs root");
-        try (Lab lab = Lab.ofProcesses()) {
-            Files.createDirectory(lab.state());
-            CommandResult.run("mount", "-t", "tmpfs", "-o", "size=1m,mode=0700", "swarm-test",
-                    lab.state().toString()).ok();
-            try (ApiClient api = new ApiClient(lab.start())) {
-                ApiClient.Response response = api.init(10_000);
-                assertTrue(response.status() >= 500 && response.text().contains("No space left"),
-                        response.toString());
-                assertTrue(api.read("/info").ok().text()
-                        .contains("\"LocalNodeState\":\"inactive\""));
-                CommandResult.run("mount", "-o", "remount,size=64m", lab.state().toString()).ok();
-                api.init(10_000).ok();
-            } finally {
-                lab.kill();
-                CommandResult.run("umount", "-l", lab.state().toString()).ok();
-            }
-        }
-    }
-
-    @Test
     void fullDiskRefusesWritesAndKeepsAcknowledgedOnes() throws IOException {
         TestEngine.need(ROOT, "mounting a small disk needs root");
         try (Lab lab = Lab.ofProcesses()) {
@@ -243,39 +220,8 @@ class BadInputSlow {
         }
     }
 
-    @Test
-    void fullDiskDelaysNewKeysAndCertificatesAndEndsNoManager() throws IOException {
-        TestEngine.need(ROOT, "mounting a small disk needs root");
-        try (Lab lab = Lab.ofProcesses()) {
-            Files.createDirectory(lab.state());
-            CommandResult.run("mount", "-t", "tmpfs", "-o", "size=16m,mode=0700", "swarm-test",
-                    lab.state().toString()).ok();
-            try {
-                lab.start().init();
-                Path rest = lab.state().resolve("rest");
-                fill(rest);
-                CommandResult unlocked = lab.swarm("update", "--autolock");
-                assertTrue(unlocked.status() != 0 && unlocked.err().contains("has no room on its "
-                        + "disk"), unlocked.err());
-                lab.swarm("config", "create", "c", "/proc/version").ok();
-                assertFalse(Files.exists(lab.state().resolve("locked.keys")));
-                Files.delete(rest);
-                Lab.await("the keys are locked", () ->
-                        !Files.exists(lab.state().resolve("node.key")));
-                lab.swarm("update", "--autolock").ok();
-                assertEquals(2, lab.logText().split("cannot save the swarm's new").length);
-                lab.kill();
-                lab.start();
-                assertTrue(ask(lab, "/info").text().contains("\"LocalNodeState\":\"locked\""));
-            } finally {
-                lab.kill();
-                CommandResult.run("umount", "-l", lab.state().toString()).ok();
-            }
-        }
-    }
-
     /// Writes a file until the disk is full.
-    private static void fill(Path file) {
+    static void fill(Path file) {
         for (int size = 1 << 20; size >= 1 << 10; size /= 4) {
             try {
                 while (true) {
@@ -298,7 +244,7 @@ class BadInputSlow {
     }
 
     /// Creates services until one is refused, and returns the number of acknowledged ones.
-    private static int fill(Lab lab) throws IOException {
+    static int fill(Lab lab) throws IOException {
         try (ApiClient api = new ApiClient(lab)) {
             api.init(10_000).ok();
             api.ask("POST", "/services/create", "{\"Name\":\"runs\",\"TaskTemplate\":{"
@@ -389,42 +335,7 @@ class BadInputSlow {
         }
     }
 
-    @Test
-    void killedInitLeavesAllOrNothing() throws IOException {
-        for (int ms = 40; ms < 600; ms = ms * 3) {
-            try (Lab lab = Lab.ofProcesses().start()) {
-                Thread founder = Thread.ofPlatform().start(() -> found(lab));
-                Lab.pause(Duration.ofMillis(ms));
-                lab.kill();
-                join(founder);
-                lab.start();
-                try (ApiClient api = new ApiClient(lab)) {
-                    boolean active = api.read("/info").ok().text()
-                            .contains("\"LocalNodeState\":\"active\"");
-                    assertEquals(active ? 503 : 200, api.init(10_000).status());
-                    assertEquals(200, api.read("/nodes").status());
-                }
-            }
-        }
-    }
-
-    private static void found(Lab lab) {
-        try (ApiClient api = new ApiClient(lab)) {
-            api.init(10_000);
-        } catch (IOException killed) {
-            assertFalse(killed.toString().isEmpty());
-        }
-    }
-
-    private static void join(Thread thread) throws IOException {
-        try {
-            thread.join();
-        } catch (InterruptedException stopped) {
-            throw new IOException("stopped", stopped);
-        }
-    }
-
-    private static ApiClient.Response ask(Lab lab, String target) throws IOException {
+    static ApiClient.Response ask(Lab lab, String target) throws IOException {
         try (ApiClient api = new ApiClient(lab)) {
             return api.read(target);
         }
@@ -438,10 +349,10 @@ class BadInputSlow {
     /// The command line of a daemon. `timeout` ends a daemon that does not end by
     /// itself, with status 124.
     private static List<String> command(List<String> flags) {
-        return Stream.concat(Stream.of("timeout", "" + Lab.PATIENCE_S, Lab.java(),
-                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar",
-                System.getProperty("swarm.jar"), "daemon"),
-                flags.stream()).toList();
+        String jar = System.getProperty("swarm.jar");
+        return Stream.of(List.of("timeout", "" + Lab.PATIENCE_S, Lab.java()),
+                Lab.jvmFlags(jar, "daemon.aot"), List.of("-jar", jar, "daemon"), flags)
+                .flatMap(List::stream).toList();
     }
 
     /// Checks that the command failed with a single sentence on one line that contains these words.

@@ -1,13 +1,9 @@
 package e2e.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import e2e.ApiClient;
 import e2e.CommandResult;
 import e2e.Lab;
-import e2e.TestCluster;
 import e2e.TestEngine;
 import e2e.engine.EngineProxy;
 import java.io.IOException;
@@ -15,9 +11,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
@@ -33,16 +29,13 @@ import swarm.json.Json;
 class EventsSlow {
     private static final long PATIENCE_MS = 1_000 * Lab.PATIENCE_S;
 
-    /// More events than the daemon buffers for a client and than fit into its socket.
-    private static final int UNREAD = 6_000;
+    static Lab lab;
+    private static String engine;
+    private static EngineProxy proxy;
+    private static HttpClient client;
 
-    private String engine;
-    private EngineProxy proxy;
-    private Lab lab;
-    private HttpClient client;
-
-    @BeforeEach
-    void begin() throws IOException {
+    @BeforeAll
+    static void begin() throws IOException {
         engine = TestEngine.address();
         proxy = new EngineProxy(engine);
         lab = Lab.ofContainers(proxy.host()).start().init();
@@ -51,18 +44,23 @@ class EventsSlow {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void mendTheEngine() throws IOException {
+        proxy.set(EngineProxy.Condition.WELL);
+    }
+
+    @AfterAll
+    static void end() throws IOException {
         client.close();
         lab.close();
         proxy.close();
     }
 
-    private ClientResponse follow() throws IOException {
+    static ClientResponse follow() throws IOException {
         return client.send(new Request("GET", "/events", Headers.NONE), new byte[0]);
     }
 
     /// Reads events until this one has happened to an object whose name has this prefix.
-    private static void awaitEvent(JsonLines live, String what, String name) throws IOException {
+    static void awaitEvent(JsonLines live, String what, String name) throws IOException {
         for (Optional<Json.Obj> event = live.next(); event.isPresent(); event = live.next()) {
             if (what.equals(event.get().str("Type") + " " + event.get().str("Action"))
                     && event.get().obj("Actor").obj("Attributes").str("name").startsWith(name)) {
@@ -78,7 +76,7 @@ class EventsSlow {
     }
 
     /// The output of Docker's client for past events, with these options.
-    private static CommandResult past(Lab asked, String... options) throws IOException {
+    static CommandResult past(Lab asked, String... options) throws IOException {
         List<String> words = new ArrayList<>(List.of("events", "--since", "1h", "--until",
                 Instant.now().toString(), "--format",
                 "{{.Type}} {{.Action}} {{index .Actor.Attributes \"name\"}}"));
@@ -118,39 +116,6 @@ class EventsSlow {
         lab.stop();
         lab.start();
         Lab.await("the log tells it again", () -> ours.equals(past("--filter", "type=service")));
-    }
-
-    @Test
-    void clientThatDoesNotReadIsDisconnected() throws IOException {
-        try (ClientResponse call = follow(); ApiClient api = new ApiClient(lab)) {
-            for (int i = 0; i < UNREAD / 2; i++) {
-                api.ask("POST", "/configs/create", "{\"Name\":\"c\",\"Data\":\"eA==\"}").ok();
-                api.ask("DELETE", "/configs/c", "").ok();
-            }
-            JsonLines live = new JsonLines(call.body());
-            awaitEvent(live, "config remove", "c");
-            assertTrue(assertThrows(IOException.class, () -> awaitEvent(live, "config update", "c"))
-                    .getMessage().contains("closed in the middle"));
-        }
-    }
-
-    @Test
-    void everyManagerSendsTheSameEvents() throws IOException {
-        try (TestCluster cluster = TestCluster.of(3, 0)) {
-            for (int i = 0; i < 3; i++) {
-                cluster.node(i).swarm("service", "create", "--detach", "--name", "web" + i,
-                        "--replicas", "0", "x").ok();
-            }
-            TreeSet<String> events = new TreeSet<>();
-            for (int i = 0; i < 3; i++) {
-                Lab asked = cluster.node(i);
-                Lab.await("it has heard of all", () -> past(asked, "--filter", "type=service")
-                        .ok().out().endsWith("service create web2\n"));
-                events.add(asked.docker("events", "--since", "0", "--until", "" + Instant.now(),
-                        "--filter", "event=create", "--format", "json").ok().out());
-            }
-            assertEquals(1, events.size(), events.toString());
-        }
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import e2e.ApiClient;
 import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
@@ -23,14 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import swarm.core.agent.ContainerLabels;
 import swarm.http.ByteStream;
-import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
-import swarm.http.Headers;
-import swarm.http.HttpClient;
-import swarm.http.Request;
-import swarm.http.Timeouts;
 import swarm.io.engine.docker.DockerEngine;
-import swarm.json.Json;
 import swarm.node.exec.ContainerServer;
 
 /// The docker client on two managers, one of which follows, and a task on a worker that accepts no
@@ -43,7 +36,7 @@ class ExecSlow {
 
     static TestCluster cluster;
     /// The id of the container of `web.1`.
-    private static String id;
+    static String id;
 
     @BeforeAll static void start() throws IOException {
         cluster = TestCluster.onEngines(2, 1);
@@ -119,35 +112,6 @@ class ExecSlow {
         awaitReachable();
         for (Process client : clients) {
             assertFails(client, "the connection to the container was lost");
-        }
-    }
-
-    /// Behind a socket of systemd, the client asks the next daemon for the exit status.
-    @Test void execThatARestartHasCutHasNoExitStatus() throws IOException {
-        try (Lab lab = Lab.ofContainers(cluster.engine(WORKER).host())) {
-            for (boolean orderly : List.of(true, false)) {
-                String exec;
-                try (ApiClient api = new ApiClient(lab.start())) {
-                    exec = Json.parseOrNull(api.ask("POST", "/containers/" + id + "/exec",
-                            "{\"AttachStdout\":true,\"Cmd\":[\"sleep\",\"1d\"]}").ok().text()
-                            .getBytes(StandardCharsets.UTF_8)).asObj().str("Id");
-                }
-                try (ClientResponse stream = new HttpClient(Endpoint.parse(lab.host()),
-                        new Timeouts(60_000, 60_000, 60_000), 0).send(new Request("POST",
-                        "/exec/" + exec + "/start", Headers.of("Content-Type", "application/json")),
-                        "{}".getBytes(StandardCharsets.UTF_8))) {
-                    assertEquals(200, stream.status());
-                    if (orderly) {
-                        lab.stop();
-                    } else {
-                        lab.kill();
-                    }
-                }
-                try (ApiClient api = new ApiClient(lab.start())) {
-                    assertEquals(502, api.read("/exec/" + exec + "/json").status());
-                }
-                lab.kill();
-            }
         }
     }
 

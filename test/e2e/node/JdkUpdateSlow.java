@@ -25,12 +25,7 @@ class JdkUpdateSlow {
                 """);
     }
 
-    @Test
-    void daemonWorksAfterItsJdkWasRemoved() throws IOException {
-        assertWorksAfter("rm -r jdk");
-    }
-
-    private static void assertWorksAfter(String change) throws IOException {
+    static void assertWorksAfter(String change) throws IOException {
         try (Lab lab = Lab.ofProcesses(); Lab other = Lab.ofProcesses()) {
             lab.startProgram(List.of(copyJdk(lab), "-XX:TieredStopAtLevel=1", "-jar",
                     System.getProperty("swarm.jar"), "daemon"));

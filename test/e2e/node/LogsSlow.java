@@ -1,22 +1,15 @@
 package e2e.node;
 
-import static e2e.node.LogsSlow.BOTH;
-import static e2e.node.LogsSlow.SAY;
-import static e2e.node.LogsSlow.copiers;
-import static e2e.node.LogsSlow.global;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.ApiClient;
 import e2e.Lab;
-import e2e.TempDirectory;
 import e2e.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -58,43 +51,6 @@ class LogsSlow {
                 assertEquals(404, status(lab, "/services/nope/logs" + BOTH));
                 assertEquals(500, status(lab, "/services/far/logs" + BOTH + "&since=yesterday"));
             }
-        }
-    }
-
-    @Test
-    void followedServiceShowsNewTasksAndLeavesNothingWhenTheClientGoes() throws IOException {
-        try (TestCluster cluster = TestCluster.of(2, 1)) {
-            global(cluster, SAY);
-            for (int asked = 0; asked < 2; asked++) {
-                follow(cluster, asked);
-            }
-        }
-    }
-
-    /// Follows a service's output through one manager while a task is replaced repeatedly.
-    private static void follow(TestCluster cluster, int asked) throws IOException {
-        Lab.await("nobody copies", () -> copiers(cluster).isEmpty());
-        for (int round = 0; round < 3; round++) {
-            try (Followed followed = new Followed(cluster.node(asked), "all")) {
-                Lab.await("output of all nodes", () -> followed.count("out-") >= 3);
-                long before = followed.count("out-" + cluster.id(2));
-                kill(cluster.node(2));
-                Lab.await("output of the new task",
-                        () -> followed.count("out-" + cluster.id(2)) > before);
-                assertTrue(copiers(cluster).size() >= 3, "" + copiers(cluster));
-            }
-            Lab.await("nobody copies for a client that has gone",
-                    () -> copiers(cluster).isEmpty());
-        }
-    }
-
-    @Test
-    void removedContainerHasNoOutputAndIsNoError() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 1)) {
-            global(cluster, SAY);
-            remove(cluster.node(1));
-            Lab.await("the other's output", () -> cluster.node(0).swarm("service", "logs", "--raw",
-                    "all").ok().out().contains("out-" + cluster.id(0)));
         }
     }
 
@@ -165,7 +121,7 @@ class LogsSlow {
     }
 
     /// Kills the tasks of a node, which are then replaced.
-    private static void kill(Lab lab) throws IOException {
+    static void kill(Lab lab) throws IOException {
         for (Path directory : containerDirectories(lab)) {
             if (Files.exists(directory.resolve("pid"))) {
                 long pid = Long.parseLong(Files.readString(directory.resolve("pid")).split(" ")[0]);
@@ -175,28 +131,10 @@ class LogsSlow {
         }
     }
 
-    /// Removes all data that a node's engine keeps of its tasks.
-    private static void remove(Lab lab) throws IOException {
-        for (Path directory : containerDirectories(lab)) {
-            TempDirectory.remove(directory);
-        }
-    }
-
-    private static List<Path> containerDirectories(Lab lab) throws IOException {
+    static List<Path> containerDirectories(Lab lab) throws IOException {
         try (Stream<Path> found = Files.list(lab.state().resolve("tasks"))) {
             return found.toList();
         }
-    }
-
-    /// The threads of all daemons that copy output.
-    static List<String> copiers(TestCluster cluster) throws IOException {
-        List<String> copiers = new ArrayList<>();
-        for (Lab lab : cluster.nodes()) {
-            if (lab.alive()) {
-                lab.threads().filter(line -> line.contains("\"logs-")).forEach(copiers::add);
-            }
-        }
-        return copiers;
     }
 
     /// A client that follows a stream until it is closed. It may also not read.

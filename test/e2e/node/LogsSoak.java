@@ -1,16 +1,20 @@
 package e2e.node;
 
 import static e2e.node.LogsSlow.SAY;
-import static e2e.node.LogsSlow.copiers;
+import static e2e.node.LogsSlow.containerDirectories;
 import static e2e.node.LogsSlow.global;
+import static e2e.node.LogsSlow.kill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
+import e2e.TempDirectory;
 import e2e.TestCluster;
 import e2e.node.LogsSlow.Followed;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -84,5 +88,60 @@ class LogsSoak {
 
     private static TreeSet<String> lines(String text) {
         return new TreeSet<>(text.lines().toList());
+    }
+
+    @Test
+    void followedServiceShowsNewTasksAndLeavesNothingWhenTheClientGoes() throws IOException {
+        try (TestCluster cluster = TestCluster.of(2, 1)) {
+            global(cluster, SAY);
+            for (int asked = 0; asked < 2; asked++) {
+                follow(cluster, asked);
+            }
+        }
+    }
+
+    /// Follows a service's output through one manager while a task is replaced repeatedly.
+    private static void follow(TestCluster cluster, int asked) throws IOException {
+        Lab.await("nobody copies", () -> copiers(cluster).isEmpty());
+        for (int round = 0; round < 3; round++) {
+            try (Followed followed = new Followed(cluster.node(asked), "all")) {
+                Lab.await("output of all nodes", () -> followed.count("out-") >= 3);
+                long before = followed.count("out-" + cluster.id(2));
+                kill(cluster.node(2));
+                Lab.await("output of the new task",
+                        () -> followed.count("out-" + cluster.id(2)) > before);
+                assertTrue(copiers(cluster).size() >= 3, "" + copiers(cluster));
+            }
+            Lab.await("nobody copies for a client that has gone",
+                    () -> copiers(cluster).isEmpty());
+        }
+    }
+
+    @Test
+    void removedContainerHasNoOutputAndIsNoError() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, 1)) {
+            global(cluster, SAY);
+            remove(cluster.node(1));
+            Lab.await("the other's output", () -> cluster.node(0).swarm("service", "logs", "--raw",
+                    "all").ok().out().contains("out-" + cluster.id(0)));
+        }
+    }
+
+    /// Removes all data that a node's engine keeps of its tasks.
+    private static void remove(Lab lab) throws IOException {
+        for (Path directory : containerDirectories(lab)) {
+            TempDirectory.remove(directory);
+        }
+    }
+
+    /// The threads of all daemons that copy output.
+    private static List<String> copiers(TestCluster cluster) throws IOException {
+        List<String> copiers = new ArrayList<>();
+        for (Lab lab : cluster.nodes()) {
+            if (lab.alive()) {
+                lab.threads().filter(line -> line.contains("\"logs-")).forEach(copiers::add);
+            }
+        }
+        return copiers;
     }
 }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// A daemon that stops in order keeps its tasks, unless its host shuts down.
-class DaemonRestartSlow {
+class DaemonRestartSoak {
     private static final int WORKER = 3;
 
     /// The worker is stopped after the leader, so once it is down, the leader has been silent for
