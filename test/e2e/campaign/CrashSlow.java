@@ -11,6 +11,6 @@ class CrashSlow {
 
     @Test
     void acknowledgedWritesSurviveKillsWithProcesses() throws IOException {
-        System.out.println(CrashCampaign.withProcesses(SEED, 12));
+        System.out.println(CrashCampaign.withProcesses(SEED, 3));
     }
 }

@@ -39,20 +39,24 @@ final class Incidents {
     private static final Step NOTHING = _ -> { };
 
     /// These leave the hosts as they were, so that they can share a site.
-    static final List<Incident> OF_SERVICES = List.of(
-            new Incident("exit-0", create(ONCE + "busybox:lab true"),
-                    status("tasks_fail", "must stay in the foreground"), offered("service update")),
+    static final List<Incident> MOST_COMMON = List.of(
             new Incident("crash", create(ONCE + "busybox:lab false"),
                     status("tasks_fail", "exit (1); app.1 waits for its restart delay"),
                     offered("service logs").then(swarm("service update -d --args sleep~1d app"))),
-            new Incident("health-check", create(ONCE + "--health-cmd curl~-f~localhost "
-                    + "--health-interval 1s --health-retries 1" + SLEEP),
-                    status("tasks_fail", "curl: not found; app.1 waits for its restart delay"),
-                    swarm("service update -d --health-cmd true app")),
             new Incident("constraint", create("--constraint node.role==manager "
                     + "--constraint node.lables.disk~==~ssd" + SLEEP),
                     status("tasks_fail", "the constraint node.lables.disk"),
                     offered("service update")),
+            new Incident("worker", NOTHING, status(4, "", "", "no problems"), NOTHING));
+
+    /// Further ones of that kind.
+    static final List<Incident> OF_SERVICES = List.of(
+            new Incident("exit-0", create(ONCE + "busybox:lab true"),
+                    status("tasks_fail", "must stay in the foreground"), offered("service update")),
+            new Incident("health-check", create(ONCE + "--health-cmd curl~-f~localhost "
+                    + "--health-interval 1s --health-retries 1" + SLEEP),
+                    status("tasks_fail", "curl: not found; app.1 waits for its restart delay"),
+                    swarm("service update -d --health-cmd true app")),
             new Incident("memory", create("--reserve-memory 500T" + SLEEP),
                     status("tasks_fail", "GiB of memory"), offered("service update")),
             new Incident("seven-services", Incidents::createSeven,
@@ -60,8 +64,7 @@ final class Incidents {
             new Incident("paused-update", create(ONCE + SLEEP).then(Incidents::awaitApp)
                     .then(swarm("service update -d --args false --update-monitor 1m app")),
                     status(1, "update_paused", "tasks_fail", "restart delay"),
-                    offered("service rollback")),
-            new Incident("worker", NOTHING, status(4, "", "", "no problems"), NOTHING));
+                    offered("service rollback")));
 
     /// These share a site too, but take longer.
     static final List<Incident> OF_SETTINGS = List.of(

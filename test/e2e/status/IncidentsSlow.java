@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 
 /// `swarm status` names the cause of a failing service, and its command ends the problem.
 class IncidentsSlow {
-    @Test void incidentsOfServicesAreExplainedAndEnd() throws IOException {
-        Incidents.play(Incidents.OF_SERVICES);
+    @Test void mostCommonIncidentsAreExplainedAndEnd() throws IOException {
+        Incidents.play(Incidents.MOST_COMMON);
     }
 }

@@ -9,6 +9,10 @@ import org.junit.jupiter.api.TestFactory;
 
 /// The [Incidents] that take too long for the gate.
 class IncidentsSoak {
+    @Test void incidentsOfServicesAreExplainedAndEnd() throws IOException {
+        Incidents.play(Incidents.OF_SERVICES);
+    }
+
     @Test void incidentsOfSettingsAreExplainedAndEnd() throws IOException {
         Incidents.play(Incidents.OF_SETTINGS);
     }
