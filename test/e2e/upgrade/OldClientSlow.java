@@ -10,14 +10,16 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /// A client that was written against `swarm.json` and `swarm.http` of a release runs with this jar.
 class OldClientSlow {
-    @ParameterizedTest
-    @ValueSource(strings = {"1d59ab1", ReleasedJar.LAST})
-    void wallOfAReleaseShowsTheSwarm(String commit) throws IOException {
+    @Test
+    void wallOfTheLastReleaseShowsTheSwarm() throws IOException {
+        assertWallShowsTheSwarm(ReleasedJar.LAST);
+    }
+
+    static void assertWallShowsTheSwarm(String commit) throws IOException {
         String source = ReleasedJar.source(commit, "examples/Wall.java");
         try (Lab lab = Lab.ofProcesses().start("--engine", "none")) {
             String address = "127.0.0.1:" + Lab.freePort();

@@ -2,18 +2,15 @@ package e2e.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.ApiClient;
 import e2e.Lab;
 import e2e.node.LockedNodeSlow;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import swarm.io.disk.Backup;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
@@ -23,18 +20,15 @@ import swarm.json.JsonException;
 /// that were containers are opened without an engine, and stay as they were.
 class OldStateSlow {
     private static final String NETWORKS = "023258c-networks";
-    private static final String DATA = "1d59ab1-data";
-    private static final String MOVE = "bbc81235-move";
-    private static final String MOVE_PASSPHRASE = "grüße aus 0.5.0";
-    private static final String SLOTS = "27b1f01a-slots";
-    private static final String SLOTS_PASSPHRASE = "grüße aus 0.6.0";
-    private static final String ROLES = "763f17f4-roles";
-    private static final String ROLES_PASSPHRASE = "grüße aus 0.7.0";
-    private static final String PATIENT = "7d905c72-patient";
-    private static final String PATIENT_PASSPHRASE = "grüße aus 0.8.0";
+    static final String DATA = "1d59ab1-data";
+    static final String MOVE = "bbc81235-move";
+    static final String MOVE_PASSPHRASE = "grüße aus 0.5.0";
+    static final String SLOTS = "27b1f01a-slots";
+    static final String ROLES = "763f17f4-roles";
+    static final String PATIENT = "7d905c72-patient";
     private static final String ORIGIN = "1b5cece9-origin";
     private static final String ORIGIN_PASSPHRASE = "grüße aus 0.9.0";
-    private static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
+    static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
             .resolve("golden/state");
 
     @Test
@@ -44,13 +38,6 @@ class OldStateSlow {
             lab.swarm("ca", "--rotate", "-q").ok();
             lab.swarm("update", "--task-history-limit", "2").ok();
             assertEquals("active", LockedNodeSlow.state(lab));
-        }
-    }
-
-    @Test
-    void killedNodeOfTheSecondReleaseContinues() throws IOException {
-        try (Lab lab = lab("eb74e20-killed", 1)) {
-            assertWhole(lab.start("--hostname", "n1"), "eb74e20-killed");
         }
     }
 
@@ -91,18 +78,8 @@ class OldStateSlow {
     }
 
     @Test
-    void backupOfTheFourthReleaseIsRestored() throws IOException {
-        assertRestored(DATA, "grüße aus 0.4.0");
-    }
-
-    @Test
     void killedNodeOfTheFifthReleaseHasItsNetworksAndTasks() throws IOException {
         assertOpens(MOVE);
-    }
-
-    @Test
-    void backupOfTheFifthReleaseIsRestored() throws IOException {
-        assertRestored(MOVE, MOVE_PASSPHRASE);
     }
 
     @Test
@@ -116,59 +93,13 @@ class OldStateSlow {
     }
 
     @Test
-    void backupOfTheSixthReleaseIsRestored() throws IOException {
-        assertRestored(SLOTS, SLOTS_PASSPHRASE);
-    }
-
-    @Test
-    void exportOfTheSixthReleaseIsImported() throws IOException {
-        assertImported(SLOTS, SLOTS_PASSPHRASE);
-    }
-
-    @Test
     void killedNodeOfTheSeventhReleaseHasItsNetworksAndTasks() throws IOException {
         assertOpens(ROLES);
     }
 
     @Test
-    void backupOfTheSeventhReleaseIsRestored() throws IOException {
-        assertRestored(ROLES, ROLES_PASSPHRASE);
-    }
-
-    @Test
-    void streamOfTheSeventhReleaseIsRestoredWithAWarning() throws IOException {
-        byte[] whole = Backup.read(ROLES, Files.readAllBytes(GOLDEN.resolve(ROLES + ".backup")),
-                List.of(ROLES_PASSPHRASE)).content();
-        try (Lab lab = Lab.ofProcesses().start("--engine", "none")) {
-            Path cut = Files.write(lab.dir().resolve("cut"),
-                    new String(whole, StandardCharsets.UTF_8).lines().limit(3).toList());
-            String address = "127.0.0.1:" + Lab.freePort();
-            String answer = lab.with("curl", "-si", "--data-binary", "@" + cut, "--unix-socket",
-                    lab.host().substring("unix://".length()), "http://localhost/swarm/restore"
-                    + "?advertiseAddr=" + address + "&listenAddr=" + address).ok().out();
-            assertTrue(answer.lines().anyMatch(line -> line.startsWith("Swarm-Warning: ")
-                    && line.contains("services (0)")), answer);
-        }
-    }
-
-    @Test
-    void exportOfTheSeventhReleaseIsImported() throws IOException {
-        assertImported(ROLES, ROLES_PASSPHRASE);
-    }
-
-    @Test
     void killedNodeOfTheEighthReleaseHasItsNetworksAndTasks() throws IOException {
         assertOpens(PATIENT);
-    }
-
-    @Test
-    void backupOfTheEighthReleaseIsRestored() throws IOException {
-        assertRestored(PATIENT, PATIENT_PASSPHRASE);
-    }
-
-    @Test
-    void exportOfTheEighthReleaseIsImported() throws IOException {
-        assertImported(PATIENT, PATIENT_PASSPHRASE);
     }
 
     @Test
@@ -186,7 +117,7 @@ class OldStateSlow {
         assertImported(ORIGIN, ORIGIN_PASSPHRASE);
     }
 
-    private static void assertImported(String recorded, String passphrase) throws IOException {
+    static void assertImported(String recorded, String passphrase) throws IOException {
         try (Lab lab = Lab.ofProcesses().start("--hostname", "node1", "--engine", "none");
                 ApiClient client = new ApiClient(lab)) {
             String address = "127.0.0.1:" + Lab.freePort();
@@ -214,7 +145,7 @@ class OldStateSlow {
 
     /// The restored swarm has one more node, and the recorded one is lost. The new node has the
     /// recorded one's address, because a service that only publishes ports shows it as its own.
-    private static void assertRestored(String recorded, String passphrase) throws IOException {
+    static void assertRestored(String recorded, String passphrase) throws IOException {
         try (Lab lab = Lab.ofProcesses().start("--engine", "none");
                 ApiClient client = new ApiClient(lab)) {
             String address = "127.0.0.1:" + Lab.freePort();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// Version 0.7.0 keeps secrets in `/dev/shm`, which a container with `--ipc=host` can read, and
 /// 0.8.0 in the state directory. The upgrade takes them from there, and their tasks run on.
-class SecretsUpgradeSlow {
+class SecretsUpgradeSoak {
     private static final String VERSION_0_7_0 = "763f17f4";
     private static final String VERSION_0_8_0 = "7d905c72";
     private static final String WORD = "word-of-the-upgrade";
