@@ -2,79 +2,13 @@ package e2e.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import e2e.Lab;
-import e2e.TestCluster;
-import e2e.TestEngine;
-import e2e.TestNetwork;
 import java.io.IOException;
 import java.util.List;
-import java.util.TreeMap;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
-/// An outside host tries ports of three hosts 20 times a second each, while things fail. The hosts
-/// accept everything in INPUT, and all tasks run on the second.
-///
-/// `public` has port 9080. `closed` has 8080, which the manual's rule closes to that host, and
-/// `private` has 7080 on loopback. Each answers with its name.
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class ClosedPortSlow {
-    private static final int HOSTS = 3;
-    private static final String ALL = " 10.77.0.1 10.77.0.2 10.77.0.3";
-    private static final String FRIEND = "10.77.0.100";
-
-    private static TrafficLab lab;
-    private static TestCluster cluster;
-    private static TestNetwork net;
-    /// The prefix that runs a command on a host to which port 8080 is open.
-    private static List<String> friend;
-
-    @BeforeAll static void formSwarm() throws IOException {
-        cluster = TestCluster.onEngines(1, 2);
-        net = cluster.net();
-        lab = new TrafficLab(cluster);
-        friend = net.addStranger(FRIEND);
-        for (int host = 0; host < HOSTS; host++) {
-            net.sh(host, FirewallTrial.GUIDE);
-        }
-        create("public", "-p 9080:80");
-        lab.awaitTasks(1);
-        create("private", "-p 7080:80 --label swarm.publish-addr=loopback");
-        create("closed", "-p 8080:80");
-        awaitServed();
-    }
-
-    private static void create(String name, String flags) throws IOException {
-        lab.create(name, 1, flags + " --restart-delay 1s --update-monitor 1s --hostname " + name);
-    }
-
-    @AfterAll static void close() throws IOException {
-        if (lab != null) {
-            lab.close();
-        }
-    }
-
-    private static String page(List<String> from, String at) throws IOException {
-        return TestNetwork.sh(from, "timeout 2 busybox wget -q -O - http://" + at + "/").text();
-    }
-
-    private static void awaitPage(String name, List<String> from, String at)
-            throws IOException {
-        Lab.await(name + " answers at " + at, () -> page(from, at).equals(name));
-    }
-
-    private static void awaitServed() throws IOException {
-        for (int host = 0; host < HOSTS; host++) {
-            awaitPage("closed", friend, net.address(host) + ":8080");
-            awaitPage("public", lab.client, net.address(host) + ":9080");
-            awaitPage("private", net.on(host), "127.0.0.1:7080");
-        }
-    }
-
+/// A closed port stays closed in ordinary use, and a rule that does not work is named.
+class ClosedPortSlow extends ClosedPortHosts {
     @Order(1)
     @Test void closedPortStaysClosedThroughUpdatesAndRestarts() throws IOException {
         Process closed = lab.start(lab.client, "knock 8080" + ALL);
@@ -90,96 +24,12 @@ class ClosedPortSlow {
         assertEquals("[]", TrafficLab.failures(closed));
     }
 
-    @Order(2)
-    @Test void closedPortStaysClosedWithoutTheTunnelAndAfterAReload() throws IOException {
-        Process closed = lab.start(lab.client, "knock 8080" + ALL);
-        lab.cluster.heartbeat("4s");
-        net.sh(1, "iptables -t raw -I PREROUTING -p udp --dport 4789 -j DROP");
-        Lab.await("the status names it", () -> lab.status().contains("10.77.0.2 on 4789/udp"));
-        lab.cluster.unhurried();
-        awaitServed();
-        net.sh(1, "iptables -t raw -D PREROUTING -p udp --dport 4789 -j DROP");
-        for (int host = 0; host < HOSTS; host++) {
-            net.sh(host, "iptables-save | grep -v SWARM | iptables-restore");
-        }
-        for (int host = 0; host < HOSTS; host++) {
-            lab.awaitClientSeen(net.address(host) + ":9080");
-        }
-        assertEquals("[]", TrafficLab.failures(closed));
-    }
-
-    @Order(3)
-    @Test void portsLeadToTheirServicesAfterACrashWithoutAManager() throws IOException {
-        cluster.heartbeat("2s");
-        cluster.node(1).swarm("daemon", "--stop").ok();
-        cluster.start(1);
-        cluster.awaitStates(TreeMap::new);
-        Process closed = lab.start(lab.client, "knock 8080" + ALL);
-        Process open = lab.start(lab.client, "knock 9080" + ALL);
-        cluster.node(0).kill();
-        TestEngine engine = cluster.engine(1);
-        engine.docker("kill", engine.container("public"), engine.container("private"),
-                engine.container("closed")).ok();
-        try {
-            for (int host = 1; host < HOSTS; host++) {
-                awaitPage("public", lab.client, net.address(host) + ":9080");
-                awaitPage("closed", friend, net.address(host) + ":8080");
-            }
-        } finally {
-            cluster.start(0);
-        }
-        awaitServed();
-        assertEquals("[]", TrafficLab.failures(closed));
-        assertEquals("['public']", TrafficLab.failures(open));
-    }
-
-    @Order(4)
-    @Test void portThatIsOpenOverIpv6IsNamedWithTheRuleThatClosesIt() throws IOException {
-        FirewallTrial trial = new FirewallTrial(lab, friend);
-        net.sh(0, "ip addr add 2001:db8::1/64 dev eth0 nodad");
-        TestNetwork.sh(lab.client, "ip addr add 2001:db8::200/64 dev eth0 nodad").ok();
-        awaitPage("closed", lab.client, "[2001:db8::1]:8080");
-        lab.create("host", 0, "-p published=6080,target=80,mode=host --hostname host");
-        net.sh(0, FirewallTrial.GUIDE.replace("8080", "6080"));
-        awaitPage("host", lab.client, "[2001:db8::1]:6080");
-        for (String port : List.of("8080", "6080")) {
-            Lab.await("the status names " + port, () -> trial.command(0).contains(port));
-            net.sh(0, trial.command(0));
-            assertEquals("", page(lab.client, "[2001:db8::1]:" + port));
-        }
-        awaitPage("public", lab.client, "[2001:db8::1]:9080");
-        Lab.await("the problem ends", () -> trial.command(0).isEmpty());
-        lab.docker("service rm host").ok();
-    }
-
     /// `FirewallRecipesSoak` has more recipes.
-    @Order(5)
+    @Order(2)
     @Test void allowListByPortIsNamedWithTheRuleThatWorks() throws IOException {
         new FirewallTrial(lab, friend).isCorrected("""
                 iptables -A DOCKER-USER -s 10.77.0.0/25 -j RETURN
                 iptables -A DOCKER-USER -p tcp --dport 9080 -j RETURN
                 iptables -A DOCKER-USER -i eth0 -j DROP""", "does not open published port 9080");
-    }
-
-    /// A restarted engine begins again with its first port.
-    @Order(6)
-    @Test void nodeWithOutdatedRulesReachesNoOtherService() throws IOException {
-        lab.docker("service rm private closed").ok();
-        cluster.engine(1).restart();
-        lab.docker("service update -d --force public").ok();
-        Lab.await("the task is replaced", () -> cluster.runningTasks(0).size() == 1
-                && page(lab.client, "10.77.0.3:9080").equals("public"));
-        Process open = lab.start(lab.client, "knock 9080 10.77.0.3");
-        awaitPage("public", lab.client, "10.77.0.3:9080");
-        cluster.node(2).kill();
-        lab.docker("service rm public").ok();
-        Lab.await("its container has ended", () ->
-                cluster.engine(1).docker("ps", "-q").ok().text().isEmpty());
-        cluster.engine(1).restart();
-        create("private", "-p 9080:80 --replicas 3 --label swarm.publish-addr=loopback");
-        lab.awaitTasks(3);
-        awaitPage("private", net.on(0), "127.0.0.1:9080");
-        assertEquals("", page(lab.client, "10.77.0.3:9080"));
-        assertEquals("", TrafficLab.failures(open).replaceAll("public|\\W", ""));
     }
 }
