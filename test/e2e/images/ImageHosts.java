@@ -2,24 +2,21 @@ package e2e.images;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
 import e2e.TestEngine;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 
-/// Images that no registry has, on three hosts, each with a Docker engine. The heap of each daemon
-/// is smaller than the images.
+/// Images that no registry has, on three hosts, each with a Docker engine.
 abstract class ImageHosts {
-    private static final int HOSTS = 3;
+    static final int HOSTS = 3;
     /// The engines of tests copy each layer several times.
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    static final List<String> SMALL = List.of("sh", "-c",
-            "set -- $(echo \"$@\" | sed s/-Xmx256m/-Xmx64m/); exec \"$@\"", "sh");
 
     static TestCluster cluster;
 
@@ -27,10 +24,6 @@ abstract class ImageHosts {
         cluster = TestCluster.onEngines(1, 2);
         // A manager that is down offers no image, so none may miss its heartbeats under load.
         cluster.heartbeat("5s");
-        for (int host = 0; host < HOSTS; host++) {
-            cluster.node(host).stop();
-            cluster.start(host, SMALL);
-        }
     }
 
     @AfterAll static void close() throws IOException {
@@ -62,5 +55,10 @@ abstract class ImageHosts {
     static void awaitMessage(String message) throws IOException {
         Lab.await(message, () -> cluster.node(0).swarm("service", "ps", "--no-trunc", "app").ok()
                 .out().contains(message));
+    }
+
+    /// Changes the queue of the first host's outgoing packets.
+    static void queue(String change) throws IOException {
+        CommandResult.run("sh", "-c", "tc -n " + cluster.net().name(0) + " qdisc " + change).ok();
     }
 }
