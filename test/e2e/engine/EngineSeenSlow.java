@@ -13,8 +13,6 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import swarm.json.Json;
 
 /// The messages about a failing engine, as in the table of swarm(1): the node reports the problem,
@@ -92,17 +90,18 @@ class EngineSeenSlow {
         api.ask("DELETE", "/services/late", "").ok();
     }
 
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "WELL")
-    void engineProblemIsShownUntilItIsSolved(EngineProxy.Condition condition) throws IOException {
+    @Test
+    void engineProblemIsShownUntilItIsSolved() throws IOException {
         found();
         awaitWell("1.0");
+        showAndSolve(EngineProxy.Condition.HANGS, "the engine at " + proxy.host());
+        showAndSolve(EngineProxy.Condition.FAILS, "out of s");
+        showAndSolve(EngineProxy.Condition.GONE, proxy.host());
+    }
+
+    private void showAndSolve(EngineProxy.Condition condition, String why) throws IOException {
         proxy.set(condition);
-        awaitSeen(switch (condition) {
-            case HANGS -> "the engine at " + proxy.host();
-            case FAILS -> "out of s";
-            case GONE, WELL -> proxy.host();
-        });
+        awaitSeen(why);
         proxy.set(EngineProxy.Condition.WELL);
         awaitWell("1.0");
     }

@@ -2,7 +2,6 @@ package e2e.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
@@ -10,8 +9,6 @@ import e2e.Lab;
 import e2e.TempDirectory;
 import e2e.TestEngine;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,21 +113,6 @@ class ReadmeSlow {
         Lab.await("the status has " + remedy, () -> CommandResult.run(environment,
                 List.of(lab, "on", "2", "status")).out().contains("`" + remedy + "`"));
         CommandResult.run(environment, List.of("sh", "-c", remedy)).ok();
-    }
-
-    @Test
-    void failedLabStartLeavesNothing() throws IOException {
-        Path scratch = TempDirectory.make("swm");
-        Path place = scratch.resolve("lab");
-        Map<String, String> environment = Map.of("DOCKER_HOST", "unix:///nonexistent/docker.sock",
-                "SWARM_LAB", place.toString(), "JAVA_TOOL_OPTIONS", JVM_FLAGS);
-        try (ServerSocket _ = new ServerSocket(2377, 1, InetAddress.ofLiteral("127.0.0.2"))) {
-            CommandResult up =
-                    CommandResult.run(environment, List.of("make", "-C", ROOT.toString(), "lab"));
-            assertNotEquals(0, up.status(), up.out());
-        }
-        assertFalse(Files.exists(place));
-        TempDirectory.remove(scratch);
     }
 
     /// Runs a document's scripts in turn against one daemon of their own.

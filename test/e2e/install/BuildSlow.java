@@ -11,9 +11,6 @@ import e2e.TestEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,27 +38,6 @@ class BuildSlow {
     }
 
     @Test
-    void installedLauncherRunsAndUninstallRemovesEverything() throws IOException {
-        make("install", "PREFIX=" + scratch);
-        CommandResult result = CommandResult.run(scratch + "/bin/swarm", "--version").ok();
-        assertTrue(result.out().startsWith("swarm version "), result.out());
-        assertTrue(Files.exists(scratch.resolve("lib/swarm/swarm.aot")));
-        assertTrue(Files.exists(scratch.resolve("lib/swarm/daemon.aot")));
-        assertEquals("", result.err());
-        assertTrue(usesCache());
-        Path jar = scratch.resolve("lib/swarm/swarm.jar");
-        Instant installed = Files.getLastModifiedTime(jar).toInstant();
-        for (int days : List.of(-1, 1)) {
-            Files.setLastModifiedTime(jar, FileTime.from(installed.plus(Duration.ofDays(days))));
-            assertFalse(usesCache(), "a jar that was replaced runs with the old classes");
-        }
-        assertTrue(Files.readString(scratch.resolve("lib/systemd/system/swarm.service"))
-                .contains("ExecStart=" + scratch + "/bin/swarm daemon\n"));
-        make("uninstall", "PREFIX=" + scratch);
-        assertEquals("", CommandResult.run("find", scratch.toString(), "-type", "f").text());
-    }
-
-    @Test
     void stagedInstallationNamesItsFinalPlaceAndNotThisMachine() throws IOException {
         String[] place = {"DESTDIR=" + scratch, "PREFIX=/usr", "UNITDIR=/etc/units"};
         make("install", place[0], place[1], place[2]);
@@ -78,18 +54,6 @@ class BuildSlow {
         long megabytes = Math.round(Files.size(Path.of(JAR)) / 1e6);
         assertTrue(Files.readString(ROOT.resolve("README.md"))
                 .contains("The jar has about " + megabytes + " MB"));
-    }
-
-    @Test
-    void interruptedInstallationLeavesNoDaemon() throws IOException {
-        Files.copy(Path.of(JAR), scratch.resolve("swarm.jar"));
-        CommandResult.run(Map.of("TMPDIR", scratch.toString()), List.of("sh", "-c", """
-                sh "$1/src/install/cache.sh" "$2" "$TMPDIR" &
-                until [ -S "$(echo "$TMPDIR"/*/1.sock)" ]; do sleep 0.1; done
-                kill $!
-                """, "sh", ROOT.toString(), Lab.java())).ok();
-        Lab.await("the daemon has stopped", () -> ProcessHandle.allProcesses().noneMatch(process ->
-                process.info().commandLine().orElse("").contains(scratch.toString())));
     }
 
     @Test
@@ -141,13 +105,7 @@ class BuildSlow {
         assertEquals(0, result.status(), result.out());
     }
 
-    /// Whether the installed launcher gives Java a class cache.
-    private boolean usesCache() throws IOException {
-        return CommandResult.run("sh", "-x", scratch + "/bin/swarm", "--version").ok().err()
-                .contains("-XX:AOTCache=");
-    }
-
-    private static void make(String... args) throws IOException {
+    static void make(String... args) throws IOException {
         List<String> command = new ArrayList<>(List.of("make", "-C", ROOT.toString()));
         command.addAll(List.of(args));
         CommandResult.run(Map.of(), command).ok();

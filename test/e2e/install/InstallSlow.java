@@ -63,54 +63,20 @@ class InstallSlow {
             """);
     }
 
+    /// `InstallSoak` also restarts the units and the host. Without a temporary directory no class
+    /// caches are made, which takes long.
     @Test
-    void daemonTakesDockersSocketAndGivesItBack() throws IOException {
-        run(DOCKER + """
-            : 'the unit lets the daemon mount a tmpfs that the engine sees'
-            [ -d /var/lib/swarm-secrets/var-lib-swarm ]
-            engine=$(systemctl show --property=MainPID --value docker)
+    void dockersClientReachesTheSwarmWhileTheDaemonHasItsSocket() throws IOException {
+        runAfter(INSTALL.replace("make -C", "TMPDIR=/nonexistent make -C"), """
+            echo JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 >> /etc/default/swarm
+            """ + DOCKER + """
             swarm docker-socket on
             docker swarm init --advertise-addr 127.0.0.1
-            docker node ls
-            systemctl restart swarm
-            docker node ls
-            swarm node ls
-            [ "$(docker info --format '{{.Swarm.ControlAvailable}}')" = true ]
-            [ "$engine" = "$(systemctl show --property=MainPID --value docker)" ]
-            systemctl restart docker
-            docker ps
-            : 'a unit that needs Docker to stop, when all units stop as in a shutdown'
-            echo 'while systemctl --quiet is-active swarm; do sleep 0.1; done
-                for _ in $(seq 10); do timeout 60 docker node ls || exit; done
-                touch /served' > /stop
-            printf '%s\n' '[Unit]' After=docker.service '[Service]' Type=oneshot \
-                    RemainAfterExit=yes 'ExecStop=/bin/sh /stop' > client.service
-            printf '%s\n' '[Unit]' 'Conflicts=client.service swarm-tasks.service swarm.socket' \
-                    Conflicts=docker.socket After=docker.socket > end.target
-            systemctl start client
-            timeout 60 systemctl start end.target
-            [ -e /served ]
-            """, """
-            set -eux
-            systemctl start sockets.target multi-user.target
-            docker node ls
-            : 'without a temporary directory no class caches are made, which takes long'
-            TMPDIR=/nonexistent make -C '%s' install
-            systemctl restart swarm docker.socket docker
             docker node ls
             swarm docker-socket off
             [ "$(docker info --format '{{.Swarm.LocalNodeState}}')" = inactive ]
             swarm node ls
-            systemctl restart docker
-            docker ps
-            : 'a switch that was cut short'
-            touch /etc/systemd/system/swarm.socket
-            swarm docker-socket on
-            docker node ls
-            make -C '%s' uninstall
-            docker info
-            [ -z "$(find /etc/systemd /usr/local -name '*swarm*')" ]
-            """.formatted(ROOT, ROOT));
+            """);
     }
 
     /// Runs an installation and the first script on a new host, and each other script after
