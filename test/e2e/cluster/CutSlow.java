@@ -10,8 +10,26 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// A worker on a host of its own, whose links are cut silently and restored.
+/// Nodes on hosts of their own, whose links are cut silently and restored.
 class CutSlow {
+    @Test
+    void partitionedLeaderIsReplacedAndItsReturnCausesNoElection() throws IOException {
+        try (TestCluster cluster = TestCluster.onHosts(3, 1)) {
+            cluster.createWeb(0);
+            TreeMap<String, String> before = cluster.runningTasks(0);
+            int leader = cluster.leader(0).orElseThrow();
+            int other = (leader + 1) % 3;
+            cluster.net().isolate(leader);
+            cluster.awaitOtherLeader(other, leader);
+            TreeMap<String, String> moved = cluster.awaitRescheduled(other, leader);
+            assertUndisturbed(before, moved, cluster.id(leader));
+            cluster.net().heal(leader);
+            cluster.awaitStates(TreeMap::new);
+            assertEquals(moved, cluster.runningTasks(leader));
+            awaitProcesses(cluster);
+        }
+    }
+
     @Test
     void partitionedWorkerStopsReplacedTasksWhenItReturns() throws IOException {
         try (TestCluster cluster = TestCluster.onHosts(1, 2)) {
@@ -29,14 +47,14 @@ class CutSlow {
         }
     }
 
-    static void assertUndisturbed(TreeMap<String, String> before,
+    private static void assertUndisturbed(TreeMap<String, String> before,
             TreeMap<String, String> after, String lost) {
         before.forEach((task, node) -> assertTrue(node.equals(lost)
                 || node.equals(after.get(task)), task + " was disturbed: " + after));
     }
 
     /// Waits until each slot runs exactly once.
-    static void awaitProcesses(TestCluster cluster) throws IOException {
+    private static void awaitProcesses(TestCluster cluster) throws IOException {
         Lab.await("each slot runs once", () -> cluster.processes() == TestCluster.REPLICAS);
     }
 }

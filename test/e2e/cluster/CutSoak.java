@@ -1,7 +1,5 @@
 package e2e.cluster;
 
-import static e2e.cluster.CutSlow.assertUndisturbed;
-import static e2e.cluster.CutSlow.awaitProcesses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import e2e.Lab;
@@ -10,7 +8,7 @@ import java.io.IOException;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// A leader that runs, but is cut off, receives nothing or is frozen.
+/// A leader that runs, but receives nothing or is frozen.
 class CutSoak {
     @Test
     void leaderThatReceivesNothingIsReplaced() throws IOException {
@@ -35,24 +33,6 @@ class CutSoak {
             Lab.signal("CONT", cluster.node(leader).pid());
             cluster.awaitStates(TreeMap::new);
             assertEquals(1, cluster.list(leader, "/services").size());
-        }
-    }
-
-    @Test
-    void partitionedLeaderIsReplacedAndItsReturnCausesNoElection() throws IOException {
-        try (TestCluster cluster = TestCluster.onHosts(3, 1)) {
-            cluster.createWeb(0);
-            TreeMap<String, String> before = cluster.runningTasks(0);
-            int leader = cluster.leader(0).orElseThrow();
-            int other = (leader + 1) % 3;
-            cluster.net().isolate(leader);
-            cluster.awaitOtherLeader(other, leader);
-            TreeMap<String, String> moved = cluster.awaitRescheduled(other, leader);
-            assertUndisturbed(before, moved, cluster.id(leader));
-            cluster.net().heal(leader);
-            cluster.awaitStates(TreeMap::new);
-            assertEquals(moved, cluster.runningTasks(leader));
-            awaitProcesses(cluster);
         }
     }
 }
