@@ -23,7 +23,7 @@ public final class EngineFields {
             Pattern.compile("(?:\\s*\\.(?:str|obj|arr|num|bool|find)\\(\"\\w+\"\\))+");
     /// They read files and requests.
     private static final List<String> OTHERS =
-            List.of("DockerContext.java", "VerifiedArchive.java");
+            List.of("DockerContext.java", "SavedImage.java", "VerifiedArchive.java");
 
     private EngineFields() { }
 
