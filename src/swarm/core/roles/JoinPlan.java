@@ -28,12 +28,21 @@ public record JoinPlan(Step step, boolean keptKey, long askedMs) {
 
     /// Returns the request that follows a reply of the leader; empty if that reply is the last.
     public Optional<JoinPlan> next(RpcReply reply) {
-        if (reply instanceof RpcReply.JoinAgain again && step == Step.FIRST) {
-            return Optional.of(new JoinPlan(Step.LATER_TIME, keptKey, again.askedMs()));
-        }
-        if (reply instanceof RpcReply.NewKeyNeeded && step != Step.NEW_KEY) {
-            return Optional.of(new JoinPlan(Step.NEW_KEY, false, askedMs));
-        }
-        return Optional.empty();
+        return switch (step) {
+            case FIRST -> withLaterTime(reply).or(() -> withNewKey(reply));
+            case LATER_TIME -> withNewKey(reply);
+            case NEW_KEY -> Optional.empty();
+        };
+    }
+
+    private Optional<JoinPlan> withLaterTime(RpcReply reply) {
+        return reply instanceof RpcReply.JoinAgain again
+                ? Optional.of(new JoinPlan(Step.LATER_TIME, keptKey, again.askedMs()))
+                : Optional.empty();
+    }
+
+    private Optional<JoinPlan> withNewKey(RpcReply reply) {
+        return reply instanceof RpcReply.NewKeyNeeded
+                ? Optional.of(new JoinPlan(Step.NEW_KEY, false, askedMs)) : Optional.empty();
     }
 }
