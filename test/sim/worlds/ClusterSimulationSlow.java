@@ -9,17 +9,13 @@ import org.junit.jupiter.api.Test;
 /// Runs whole swarms through one period of faults each, and one of them twice.
 /// `make sim WORLD=cluster` is the campaign.
 final class ClusterSimulationSlow {
-    private static final int SEEDS = 2;
     /// A run always has at least one period of faults and the calm after it.
     private static final long ONE_FAULT_PERIOD = 1;
     private static final int DATA_SEEDS = 3;
     private static final long DATA_US = 600 * World.SECOND_US;
 
-    @Test void everythingHoldsInAllSeeds() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            ClusterWorld world = run(seed);
-            assertTrue(world.faults.total() > 0 && world.oracle.tasks() > 0, world.summary());
-        }
+    @Test void everythingHolds() {
+        run(1);
     }
 
     /// Among faults, a task rarely runs long enough to move its slot's home before a rollback.
@@ -38,13 +34,14 @@ final class ClusterSimulationSlow {
 
     /// The seed alone decides the history.
     @Test void oneSeedIsOneHistory() {
-        assertEquals(run(5).summary(), run(5).summary());
+        assertEquals(run(2).summary(), run(2).summary());
     }
 
     private static ClusterWorld run(long seed) {
         ClusterWorld world = new ClusterWorld(seed);
         world.test("make sim WORLD=cluster SEED=" + seed + " N=1",
                 () -> world.run(ONE_FAULT_PERIOD));
+        assertTrue(world.faults.total() > 0 && world.oracle.tasks() > 0, world.summary());
         return world;
     }
 }

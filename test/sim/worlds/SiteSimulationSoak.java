@@ -10,9 +10,9 @@ import swarm.core.store.View;
 
 /// Runs a swarm with a large [Site] through one period of faults, and counts what its managers
 /// read.
-final class SiteSimulationSlow {
+final class SiteSimulationSoak {
     @Test void noStepOrRequestReadsTheWholeSite() {
-        CountingLoader.call(SiteSimulationSlow.class, "run");
+        CountingLoader.call(SiteSimulationSoak.class, "run");
     }
 
     static void run() {
