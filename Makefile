@@ -157,7 +157,7 @@ sessions: build/tests.stamp
 #  KIND=examples  run the commands of README.md, section 1 of the manual and examples/
 examples: build/tests.stamp $(CACHES)
 	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LabSoak \
-		e2e.examples.LessonsSoak
+		e2e.examples.ManualSoak e2e.examples.LessonsSoak
 
 simulations: build/tests.stamp ## run the long tests that only compute: seeds, searches, costs of large sites
 	@$(SIMULATOR) run.Run long '$(COMPUTING)'

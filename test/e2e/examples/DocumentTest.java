@@ -33,7 +33,7 @@ class DocumentTest {
     /// Only the engines of our tests have images with this tag; no registry has them.
     @Test
     void pagesDoNotUseTheTestImage() throws IOException {
-        for (Document document : ReadmeSlow.documents()) {
+        for (Document document : ManualSoak.documents()) {
             document.scripts().forEach(script -> assertFalse(script.contains(":lab"),
                     document.name() + ": " + script));
         }
