@@ -129,7 +129,7 @@ accept:                   ## show which recordings in test/golden have changed; 
 CAMPAIGN := $(filter crashes chaos agents leaks sessions examples,$(KIND))
 e2e: $(or $(CAMPAIGN),build/tests.stamp $(CACHES)) ## run the long tests on real daemons, or some: make e2e ONLY=Roles
 ifeq ($(CAMPAIGN),)
-	$(if $(filter-out long soak,$(KIND)),$(error there is no KIND=$(KIND); `make help` lists them))
+	$(if $(filter-out quick long soak,$(KIND)),$(error there is no KIND=$(KIND); `make help` lists them))
 	@$(APART) $(RUN) $(or $(KIND),long) '$(or $(ONLY),^(?!.*($(COMPUTING))))' $(QUEUE)
 endif
 #  KIND=soak      run the classes of the soak instead, or some: ONLY=Upgrade
