@@ -136,7 +136,8 @@ public final class SimRpc {
                                     ? new ManagerOutput.Answer(token, at.world.costs.checkRequest(
                                             () -> read.query().answer(view, quorum)))
                                     : latest)));
-            case Route.Write write -> write(at, requestId, write.operation(), deadlineMs, reply);
+            case Route.Write write ->
+                write(at, requestId, at.world.costs.checked(write.operation()), deadlineMs, reply);
             case Route.Stale other ->
                 throw new Violation("not for a user of the world: " + other);
         }
@@ -144,9 +145,8 @@ public final class SimRpc {
 
     private static void write(SimHost at, String requestId, WriteOperation operation,
             long deadlineMs, Consumer<ManagerOutput.Reply> reply) {
-        WriteOperation checked = at.world.costs.checked(operation);
         at.manager().ifPresent(manager -> manager.ask(token ->
-                new ManagerInput.Write(token, requestId, checked, deadlineMs), answer -> {
+                new ManagerInput.Write(token, requestId, operation, deadlineMs), answer -> {
                     at.world.oracle.onAnswer(requestId, answer);
                     reply.accept(answer);
                 }));
@@ -213,6 +213,9 @@ public final class SimRpc {
             case RpcRequest.IssueCertificate _ -> decide(at, reply, view ->
                     reply.accept(RpcDecision.issueCertificate(view, caller.node,
                             _ -> certificate(view))));
+            // It is about all tasks of the node, so only the bound of the step applies.
+            case RpcRequest.Leave leave when leave.stopped() ->
+                writeUnchecked(at, RpcDecision.leave(leave, caller.node), reply);
             case RpcRequest.Leave leave -> write(at, RpcDecision.leave(leave, caller.node), reply);
             case RpcRequest.AttachContainer attach ->
                 write(at, NetworkAttachments.attach(attach.network(), attach.container()), reply);
@@ -257,6 +260,11 @@ public final class SimRpc {
 
     /// Performs a write for another host, under a new request id.
     private static void write(SimHost at, WriteOperation operation, Consumer<RpcReply> reply) {
+        writeUnchecked(at, at.world.costs.checked(operation), reply);
+    }
+
+    private static void writeUnchecked(SimHost at, WriteOperation operation,
+            Consumer<RpcReply> reply) {
         write(at, Ids.random(at.random), operation, deadlineMs(at),
                 answer -> reply.accept(RpcDecision.reply(answer)));
     }
