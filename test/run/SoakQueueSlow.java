@@ -79,11 +79,14 @@ class SoakQueueSlow {
         assertFalse(found.contains("e2e.cluster.RolesSlow"), found.toString());
     }
 
+    /// The tests of an abstract class run in its subclasses.
     @Test void everyTestBelongsToARun() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of(System.getProperty("test.dir")))) {
             for (Path file : files.filter(each ->
                     each.toString().matches(".*(?<!Test|Slow|Soak)\\.java")).toList()) {
-                assertFalse(Files.readString(file).matches("(?s).*@\\w*Test.*"),
+                String source = Files.readString(file);
+                boolean isAbstract = source.contains("\nabstract class ");
+                assertFalse(!isAbstract && source.matches("(?s).*@\\w*Test.*"),
                         file + " has tests, so its name must end in Test, Slow or Soak");
             }
         }
