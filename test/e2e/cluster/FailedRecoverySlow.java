@@ -1,33 +1,27 @@
 package e2e.cluster;
 
+import static e2e.OccupiedAddress.IN_USE;
 import static e2e.cluster.BackupSlow.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
+import e2e.OccupiedAddress;
 import e2e.TempDirectory;
 import e2e.TestEngine;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// A join or a forced cluster that fails leaves the host as it was. A new swarm removes the
 /// containers of the old one.
 class FailedRecoverySlow {
-    static final String IN_USE = "the address is already in use";
+    @AutoClose private final OccupiedAddress address;
 
-    @AutoClose private ServerSocket otherProgram;
-    private String address;
-
-    @BeforeEach
-    void occupyAnAddress() throws IOException {
-        otherProgram = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.2"));
-        address = "127.0.0.2:" + otherProgram.getLocalPort();
+    FailedRecoverySlow() throws IOException {
+        address = new OccupiedAddress();
     }
 
     @Test
@@ -38,12 +32,12 @@ class FailedRecoverySlow {
             String container = runTask(leader, host, "exit");
             loseState(host);
             String[] join = {"join", "--token", token(leader, "manager"), "--advertise-addr",
-                    address, managerAddress(leader)};
+                    address.text(), managerAddress(leader)};
 
             refused(host.swarm(join), IN_USE);
             assertTrue(runs(host, container));
 
-            otherProgram.close();
+            address.close();
             host.swarm(join).ok();
             Lab.await("the container is removed", () -> !runs(host, container));
         }
@@ -74,7 +68,7 @@ class FailedRecoverySlow {
         try (Lab manager = Lab.ofProcesses().start()) {
             String before = manager.init().swarm("node", "ls").ok().text();
             refused(manager.swarm("init", "--force-new-cluster", "--availability", "drain",
-                    "--advertise-addr", address), IN_USE);
+                    "--advertise-addr", address.text()), IN_USE);
             Lab.await("the manager is back",
                     () -> manager.swarm("node", "ls").out().matches("(?s).* Ready .* Leader.*"));
             assertEquals(before, manager.swarm("node", "ls").ok().text());

@@ -1,9 +1,9 @@
 package e2e.cluster;
 
+import static e2e.OccupiedAddress.IN_USE;
 import static e2e.cluster.BackupSlow.backup;
 import static e2e.cluster.BackupSlow.refused;
 import static e2e.cluster.BackupSlow.restore;
-import static e2e.cluster.FailedRecoverySlow.IN_USE;
 import static e2e.cluster.FailedRecoverySlow.joinAsWorker;
 import static e2e.cluster.FailedRecoverySlow.loseState;
 import static e2e.cluster.FailedRecoverySlow.managerAddress;
@@ -14,30 +14,25 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
+import e2e.OccupiedAddress;
 import e2e.TestEngine;
 import e2e.engine.EngineProxy;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// A restore that fails leaves the host as it was. A removal of old containers that fails or is
 /// interrupted is completed.
 class FailedRecoverySoak {
-    @AutoClose private ServerSocket otherProgram;
-    private String address;
+    @AutoClose private final OccupiedAddress address;
 
-    @BeforeEach
-    void occupyAnAddress() throws IOException {
-        otherProgram = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.2"));
-        address = "127.0.0.2:" + otherProgram.getLocalPort();
+    FailedRecoverySoak() throws IOException {
+        address = new OccupiedAddress();
     }
 
     @Test
@@ -48,11 +43,11 @@ class FailedRecoverySoak {
             backup(host, file).ok();
             loseState(host);
 
-            refused(restore(host, file, "pass", address), IN_USE);
+            refused(restore(host, file, "pass", address.text()), IN_USE);
             assertTrue(runs(host, container));
 
-            otherProgram.close();
-            restore(host, file, "pass", address).ok();
+            address.close();
+            restore(host, file, "pass", address.text()).ok();
             assertFalse(runs(host, container));
         }
     }
@@ -134,8 +129,8 @@ class FailedRecoverySoak {
             String container = runTask(host, host, "exit");
             loseState(host);
             engine.set(EngineProxy.Condition.GONE);
-            otherProgram.close();
-            restore(host, file, "pass", address).ok();
+            address.close();
+            restore(host, file, "pass", address.text()).ok();
 
             engine.set(EngineProxy.Condition.WELL);
             Lab.await("the container is removed", () -> !runs(host, container));

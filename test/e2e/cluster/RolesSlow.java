@@ -1,7 +1,6 @@
 package e2e.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,32 +8,22 @@ import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import swarm.ca.Certificate;
 import swarm.ca.NodeSubject;
-import swarm.ca.SigningRequest;
 import swarm.ca.Tls;
-import swarm.core.model.Epoch;
-import swarm.core.model.Node;
-import swarm.core.protocol.RpcReply;
-import swarm.core.protocol.RpcRequest;
 import swarm.core.roles.SavedEpoch;
-import swarm.io.transport.RpcClient;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.EpochTracker;
 import swarm.io.wire.HandshakeConfig;
-import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.json.Json;
 import swarm.json.RecordCodec;
@@ -43,7 +32,7 @@ import swarm.json.RecordCodec;
 /// while their containers keep running. Nodes that are removed notice it.
 class RolesSlow {
     private static final int REPLICAS = 6;
-    static final long DIAL_MS = 60_000;
+    private static final long DIAL_MS = 60_000;
 
     @Test
     void workerBecomesAManagerAndAWorkerAgainWhileItsTasksRun() throws IOException {
@@ -84,7 +73,7 @@ class RolesSlow {
             refused(cluster, "must be demoted to worker before removal", "rm", "node1");
             refused(cluster, "attempting to demote the last manager of the swarm", "demote",
                     "node1");
-            Dialer dialer = dialer(cluster.node(1), 0);
+            Dialer dialer = dialer(cluster.node(1));
             dialer.dial(cluster.address(0), Protocol.AGENT, DIAL_MS).close();
             cluster.node(0).swarm("node", "rm", "--force", "node2").ok();
             Lab.await("it is in no swarm", () -> TestCluster.info(cluster.node(1))
@@ -104,36 +93,15 @@ class RolesSlow {
         }
     }
 
-    @Test
-    void leaderDialsNoAddressForANodeThatMayNotBecomeAManager() throws Exception {
-        try (TestCluster cluster = TestCluster.withDefaults(1, 1);
-                ServerSocketChannel port = ServerSocketChannel.open()
-                        .bind(new InetSocketAddress("127.0.0.1", 0));
-                Link link = dialer(cluster.node(1), 0).dial(cluster.address(0), Protocol.ASK,
-                        DIAL_MS)) {
-            String request = SigningRequest.make(IdentitySlow.identity(cluster.node(1)).key(),
-                    new SecureRandom()).pem();
-            Node.Manager member = new Node.Manager(7, "127.0.0.1:" + port.socket().getLocalPort());
-            RpcReply reply = RpcClient.ask(link, new RpcRequest.JoinRaft(cluster.token("worker"),
-                    request, member, Node.Availability.ACTIVE, 0), DIAL_MS);
-            port.configureBlocking(false);
-            assertNull(port.accept());
-            assertEquals(400, ((RpcReply.Result) reply).response().status());
-        }
-    }
-
-    /// A dialer with the node's current certificate, which claims an epoch number
-    /// that is higher by `later`.
-    static Dialer dialer(Lab lab, int later) throws Exception {
+    /// Returns a dialer with the node's current certificate and epoch.
+    private static Dialer dialer(Lab lab) throws Exception {
         Certificate root = Certificate.listFromPem(Files.readString(
                 lab.state().resolve("root.crt"))).getFirst();
         Tls tls = Tls.of(IdentitySlow.identity(lab), root, InstantSource.system(),
                 new SecureRandom());
-        Epoch now = RecordCodec.fromBytes(SavedEpoch.class,
-                Files.readAllBytes(lab.state().resolve("epoch.json"))).epoch();
-        Epoch output = new Epoch(now.number() + later, now.lineage(), now.by(), now.since());
-        return new Dialer(new HandshakeConfig(() -> tls,
-                new EpochTracker(new SavedEpoch(output, Optional.empty()), _ -> { })));
+        SavedEpoch epoch = RecordCodec.fromBytes(SavedEpoch.class,
+                Files.readAllBytes(lab.state().resolve("epoch.json")));
+        return new Dialer(new HandshakeConfig(() -> tls, new EpochTracker(epoch, _ -> { })));
     }
 
     static void refused(TestCluster cluster, String why, String... args)

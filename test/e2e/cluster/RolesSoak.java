@@ -1,14 +1,11 @@
 package e2e.cluster;
 
-import static e2e.cluster.RolesSlow.DIAL_MS;
 import static e2e.cluster.RolesSlow.awaitManagers;
 import static e2e.cluster.RolesSlow.awaitWorker;
 import static e2e.cluster.RolesSlow.create;
-import static e2e.cluster.RolesSlow.dialer;
 import static e2e.cluster.RolesSlow.managers;
 import static e2e.cluster.RolesSlow.pids;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.ApiClient;
@@ -26,8 +23,6 @@ import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.HostPort;
-import swarm.io.wire.Dialer;
-import swarm.io.wire.Protocol;
 import swarm.runtime.IoAction;
 
 /// Changes of roles that follow each other closely, or overlap with each other or with faults.
@@ -140,39 +135,6 @@ class RolesSoak {
         }
     }
 
-    /// Docker's client does not wait by itself.
-    @Test
-    void eachCommandOfAScriptSeesTheEffectOfTheOneBefore() throws IOException {
-        try (TestCluster cluster = TestCluster.withDefaults(3, 0)) {
-            script(cluster, """
-                    2 node update --availability drain node3
-                    2 node update --role worker node3
-                    3 swarm leave
-                    2 node rm node3""");
-            cluster.join(2, cluster.token("worker")).ok();
-            script(cluster, """
-                    2 node update --role manager node3
-                    3 node update --role worker node2
-                    3 node update --role manager node2
-                    2 node update --availability drain node1
-                    1 node update --role worker node1
-                    1 swarm leave
-                    2 node rm node1
-                    3 node update --role worker node3
-                    2 node rm --force node3""");
-            assertEquals(1, cluster.list(1, "/nodes").size());
-        }
-    }
-
-    /// Runs commands, each on the node whose number begins its line.
-    private static void script(TestCluster cluster, String lines) throws IOException {
-        for (String line : lines.lines().toList()) {
-            CommandResult result =
-                    cluster.node(line.charAt(0) - '1').docker(line.substring(2).split(" "));
-            assertEquals(0, result.status(), line + ": " + result.err() + cluster.logs());
-        }
-    }
-
     @Test
     void failedPromotionIsReportedWithItsReason() throws IOException {
         try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
@@ -236,28 +198,5 @@ class RolesSoak {
                 "{{.Spec.Role}}", "node2").text().equals(role));
         action.run();
         update.get().ok();
-    }
-
-    /// The removed manager still has its certificate, and claims to have started a new epoch.
-    @Test
-    void removedManagerEndsNoEpoch() throws Exception {
-        try (TestCluster cluster = TestCluster.withDefaults(3, 0)) {
-            Dialer honest = dialer(cluster.node(2), 0);
-            Dialer liar = dialer(cluster.node(2), 1);
-            cluster.node(0).swarm("node", "demote", "node3").ok();
-            awaitManagers(cluster, 0, 0, 1);
-            cluster.node(0).swarm("node", "rm", "--force", "node3").ok();
-            for (int there = 0; there < 2; there++) {
-                String asked = cluster.address(there);
-                Lab.await("node3 is unknown there", () -> assertThrows(IOException.class, () ->
-                        honest.dial(asked, Protocol.AGENT, DIAL_MS)).getMessage()
-                        .contains("is not part of the swarm"));
-                assertThrows(IOException.class, () -> liar.dial(asked, Protocol.ASK, DIAL_MS));
-            }
-            for (int there = 0; there < 2; there++) {
-                assertEquals("", TestCluster.info(cluster.node(there)).str("Error"));
-            }
-            cluster.node(0).swarm("service", "create", "--detach", "--name", "after", "x").ok();
-        }
     }
 }

@@ -72,6 +72,10 @@ final class LoopbackNode implements AutoCloseable {
         return perform(joining(manager, manager.cluster().joinTokens().worker()));
     }
 
+    LoopbackNode joinAsManager(LoopbackNode manager) {
+        return perform(joining(manager, manager.cluster().joinTokens().manager()));
+    }
+
     LoopbackNode leave() {
         return perform(new Route.Leave(true));
     }

@@ -75,7 +75,7 @@ class LostKeySlow {
         assertEquals(id, worker.leave().joinAsWorker(manager).id());
         worker.leave();
         removeWorker();
-        worker.perform(worker.joining(manager, manager.cluster().joinTokens().manager()));
+        worker.joinAsManager(manager);
         assertLostKeyIsRefused();
     }
 

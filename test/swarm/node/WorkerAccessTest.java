@@ -1,11 +1,13 @@
 package swarm.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static swarm.node.LoopbackNode.request;
 
+import e2e.OccupiedAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -79,12 +81,24 @@ class WorkerAccessTest {
                         + record().version().index(),
                 "{'Role':'manager','Availability':'active','Labels':{'trusted':'yes'}}")));
         for (String token : List.of("", manager.cluster().joinTokens().worker())) {
-            assertRefused(Messages.INVALID_TOKEN, new RpcRequest.JoinRaft(token,
-                    LoopbackNode.signingRequest(worker.credentials().identity().key()),
-                    new Node.Manager(7, worker.address), Node.Availability.ACTIVE,
-                    worker.member().state().joinedMs()));
+            assertRefused(Messages.INVALID_TOKEN, joinRaft(token, worker.address));
         }
         assertEquals(before, record().spec());
+    }
+
+    @Test void leaderDialsNoAddressForANodeThatMayNotBecomeAManager() throws IOException {
+        try (OccupiedAddress address = new OccupiedAddress()) {
+            assertRefused(Messages.INVALID_TOKEN,
+                    joinRaft(manager.cluster().joinTokens().worker(), address.text()));
+            assertFalse(address.wasDialled());
+        }
+    }
+
+    private static RpcRequest joinRaft(String token, String address) {
+        return new RpcRequest.JoinRaft(token,
+                LoopbackNode.signingRequest(worker.credentials().identity().key()),
+                new Node.Manager(7, address), Node.Availability.ACTIVE,
+                worker.member().state().joinedMs());
     }
 
     @Test void workerGetsNoImageThatItsTasksDoNotUse() throws IOException {
