@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestEngine;
 import java.io.IOException;
@@ -41,7 +42,7 @@ class OverlaySlow extends OverlayHosts {
 
     private static List<String> addresses(int host, String service, String name)
             throws IOException {
-        return exec(host, service, "nslookup", name, "127.0.0.11").out().lines()
+        return exec(host, service, "sh", "-c", TrafficLab.lookUp(name)).out().lines()
                 .dropWhile(line -> !line.startsWith("Name:"))
                 .filter(line -> line.startsWith("Address")).distinct().toList();
     }
@@ -139,6 +140,37 @@ class OverlaySlow extends OverlayHosts {
                 "-c1", "-W2", "web").status());
     }
 
+    /// The engine of Debian 12 passes on no query of such a container. Each asks at its start.
+    /// The name of a link is known only to the engine.
+    @Order(4)
+    @Test void containersThatAreOnlyOnInternalNetworksHaveNames() throws IOException {
+        docker("network", "create", "-d", "overlay", "--internal", "--attachable", "inner").ok();
+        docker("service", "create", "-d", "--name", "asker", "--no-resolve-image", "--init",
+                "--mode", "global", "--network", "back", "--network", "inner", "busybox:lab",
+                "sh", "-c", "wget -q -O /dev/null http://web/; echo status $?; exec sleep 100000")
+                .ok();
+        Lab.await("all have asked", () -> askerLog().split("status").length > HOSTS);
+        assertEquals("status 0\n".repeat(HOSTS), askerLog());
+        Lab.await("the running task is not watched", () -> watches(cluster.node(0)) == 0);
+        docker("run", "-d", "--name", "db", "--network", "inner", "busybox:lab", "sleep", "100000")
+                .ok();
+        docker("run", "--rm", "--network", "inner", "--link", "db:linked", "busybox:lab", "sh",
+                "-c", "ping -c1 -W60 asker && ping -c1 -W60 linked").ok();
+        docker("rm", "-f", "db").ok();
+        docker("service", "rm", "asker").ok();
+        Lab.await("the network is unused", () -> docker("network", "rm", "inner").status() == 0);
+    }
+
+    /// Returns how many directories a daemon watches. (proc_pid_fdinfo(5))
+    private static int watches(Lab node) throws IOException {
+        return Integer.parseInt(CommandResult.run("sh", "-c",
+                "cat /proc/" + node.pid() + "/fdinfo/* | grep -c ^inotify").text());
+    }
+
+    private static String askerLog() throws IOException {
+        return docker("service", "logs", "--raw", "asker").out();
+    }
+
     /// Docker Compose does this for each network of its own.
     @Order(4)
     @Test void networkCanBeRemovedRightAfterItsContainers() throws IOException {
@@ -172,7 +204,7 @@ class OverlaySlow extends OverlayHosts {
             return running.size() == HOSTS + 1 && !running.containsValue(cluster.id(2));
         });
         Lab.await("the client is told", () -> exec(CLIENT, "client", "sh", "-c",
-                "for a in $(nslookup tasks.web 127.0.0.11 | awk '/^Name/ {n = 1} "
+                "for a in $(" + TrafficLab.lookUp("tasks.web") + " | awk '/^Name/ {n = 1} "
                 + "n && /^Address/ {print $2}'); do ping -c1 -W2 $a || exit 1; done").status()
                 == 0);
         TreeSet<String> answers = answers();

@@ -70,8 +70,15 @@ public final class TrafficLab implements AutoCloseable {
 
     /// Returns the address of a name in a task; empty if it has none.
     String resolve(int host, String service, String name) throws IOException {
-        return exec(host, service, "nslookup -type=a " + name + " 127.0.0.11 "
-                + "| awk '/^Name/ {n = 1} n && /^Address/ {print $2; exit}'").text();
+        return exec(host, service, lookUp("-type=a " + name)
+                + " | awk '/^Name/ {n = 1} n && /^Address/ {print $2; exit}'").text();
+    }
+
+    /// Returns the command that asks a container's last name server. The C library does so if
+    /// the engine's has failed.
+    static String lookUp(String query) {
+        return "nslookup " + query + " $(awk '/^nameserver/ {last = $2} END {print last}' "
+                + "/etc/resolv.conf)";
     }
 
     /// Returns the client's address as the task behind `host:port` sees it; empty if none answers.

@@ -193,6 +193,10 @@ record AttachedContainers(Lifecycle lifecycle, EngineGateway engine) {
         if (created.status() != 201 && !attached.isEmpty()) {
             release(member.orElseThrow(), List.of(id), "");
         }
+        if (created.status() == 201
+                && attached.stream().anyMatch(network -> network.spec().internal())) {
+            bridges.adjust(inspect(Json.parseOrNull(created.body()).asObj().str("Id")));
+        }
         return created.status() < 400 ? created
                 : ApiRouter.replaceEngineError(created.body()).orElse(created);
     }

@@ -134,9 +134,14 @@ public final class DockerApi {
 
     /// Whether the engine keeps its images in containerd, by its last description.
     boolean hasContainerdStore() throws IOException {
+        return lastInfo().arr("DriverStatus").stream()
+                .anyMatch(row -> row.text().contains("io.containerd.snapshotter"));
+    }
+
+    /// Returns the engine's last description, and asks only if there is none.
+    Json.Obj lastInfo() throws IOException {
         Optional<EngineResponse> last = info;
-        return (last.isPresent() ? last.get() : info()).object("ServerVersion").arr("DriverStatus")
-                .stream().anyMatch(row -> row.text().contains("io.containerd.snapshotter"));
+        return (last.isPresent() ? last.get() : info()).object("ServerVersion");
     }
 
     /// Sends a query as it is. Without a version the engine answers in its newest.

@@ -188,9 +188,12 @@ public final class DockerEngine implements Engine {
                 throw new IOException("its answer is no list");
             }
             for (Json container : containers.items()) {
-                all.add(ids.listed(container.asObj()));
-                if (list.ids().contains(all.getLast().attachment())) {
+                Container listed = ids.listed(container.asObj());
+                all.add(listed);
+                if (list.ids().contains(listed.attachment())) {
                     networks.adjust(container.asObj());
+                } else if (listed.isTask()) {
+                    networks.adjustTask(container.asObj());
                 }
             }
         }

@@ -56,7 +56,7 @@ public final class DockerNetworks implements AutoCloseable {
         this.ids = ids;
         this.networkIds = new NetworkIds(api);
         this.hardwareAddresses = new HardwareAddresses(api, networkIds);
-        this.resolvers = new ResolverFiles(api);
+        this.resolvers = new ResolverFiles(api, networkIds);
     }
 
     public NetworkIds ids() {
@@ -64,16 +64,16 @@ public final class DockerNetworks implements AutoCloseable {
     }
 
     /// Gives a user's container what the engine does not give it for its overlay networks: the
-    /// hardware addresses by which other nodes reach it, and the swarm's name server if it was
-    /// created on none of them. The container is as listed or inspected.
+    /// hardware addresses by which other nodes reach it, and the swarm's name server. The container
+    /// is as listed or inspected.
     public void adjust(Json.Obj container) throws IOException {
         hardwareAddresses.correct(container);
-        TreeSet<String> gateways = new TreeSet<>();
-        for (var endpoint : container.obj("NetworkSettings").obj("Networks").members().entrySet()) {
-            gateways.add(networkIds.of(endpoint).gateway());
-        }
-        gateways.remove("");
-        resolvers.set(container.str("Id"), List.copyOf(gateways));
+        resolvers.adjust(container);
+    }
+
+    /// Like [#adjust] for a task's container, which has all else from its creation.
+    void adjustTask(Json.Obj container) throws IOException {
+        resolvers.adjustTask(container);
     }
 
     @Override public void close() {
@@ -235,6 +235,9 @@ public final class DockerNetworks implements AutoCloseable {
                 return connected.asRefusal();
             }
         }
+        if (request.networks().stream().anyMatch(each -> each.network().spec().internal())) {
+            adjustTask(api.ask("/containers/" + container + "/json").found().asObj());
+        }
         return created;
     }
 
@@ -327,7 +330,7 @@ public final class DockerNetworks implements AutoCloseable {
                 if (attachments.contains(container.attachment())) {
                     api.post(CALL, "/networks/" + network.str("Id") + "/disconnect",
                             Json.obj().with("Container", container.id()).with("Force", true));
-                    resolvers.set(container.id(), List.of());
+                    resolvers.reset(container.id());
                 }
             }
         }

@@ -3,6 +3,7 @@ package swarm.io.engine.docker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,7 @@ public final class NetworkIds {
 
     /// A network of the engine: its id for clients, and its gateway if it is the bridge of an
     /// overlay network, otherwise "".
-    record Known(String id, String gateway) { }
+    record Known(String id, String gateway, boolean internal) { }
 
     NetworkIds(DockerApi api) {
         this.api = api;
@@ -100,6 +101,15 @@ public final class NetworkIds {
         return copies;
     }
 
+    /// Returns the networks of a container that is as listed or inspected.
+    List<Known> ofContainer(Json.Obj container) throws IOException {
+        List<Known> networks = new ArrayList<>();
+        for (var endpoint : container.obj("NetworkSettings").obj("Networks").members().entrySet()) {
+            networks.add(of(endpoint));
+        }
+        return networks;
+    }
+
     /// Returns the network of a member of a container's `Networks`, which has no id before the
     /// container's first start.
     Known of(Map.Entry<String, Json> endpoint) throws IOException {
@@ -113,7 +123,8 @@ public final class NetworkIds {
             return cached.get();
         }
         EngineResponse found = api.ask("/networks/" + Request.escaped(network));
-        return found.status() == 200 ? remember(found.json().asObj()) : new Known(network, "");
+        return found.status() == 200 ? remember(found.json().asObj())
+                : new Known(network, "", false);
     }
 
     private Known remember(Json.Obj network) {
@@ -122,7 +133,8 @@ public final class NetworkIds {
                 && network.obj("Options").str(Network.BRIDGE_OPTION).startsWith(Network.BRIDGE);
         String gateway = !overlay ? "" : network.obj("IPAM").arr("Config").stream().findFirst()
                 .map(range -> range.asObj().str("Gateway")).orElse("");
-        Known found = new Known(label.isEmpty() ? network.str("Id") : label, gateway);
+        Known found = new Known(label.isEmpty() ? network.str("Id") : label, gateway,
+                network.bool("Internal"));
         return known.put(network.str("Id"), found);
     }
 }

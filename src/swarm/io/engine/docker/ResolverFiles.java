@@ -19,10 +19,14 @@ import swarm.core.model.ResolverSettings;
 import swarm.json.Json;
 import swarm.runtime.Cache;
 
-/// Gives the swarm's name server to containers that were created without it, or on a network that
-/// they have left. The engine's API cannot change a container's servers, so a gateway becomes the
-/// first line of its `resolv.conf`. For names that the swarm's server refuses, the container asks
-/// the engine, as before.
+/// Gives the swarm's name server to containers whose engine does not ask it for them. The engine's
+/// API cannot change a container's servers, so a gateway is added to its `resolv.conf`:
+///
+/// - As the first server, if a user's container was created without it, or on a network that it has
+///   left. For names that the swarm's server refuses, the container asks the engine.
+/// - As the last server, if a container is only on internal networks, on an engine before 26.1.3.
+///   Some of these fail all names that they do not know, and the version does not tell which:
+///   Debian 12 has added that to 20.10.24. (moby issue 47822)
 ///
 /// The engine writes the file again at each start, some milliseconds before the container's first
 /// process runs. A thread watches for that. It waits until the file names the engine's resolver,
@@ -34,37 +38,120 @@ final class ResolverFiles implements AutoCloseable {
     private static final int BYTES_MAX = 64 << 10;
     /// More containers than one node has.
     private static final int CREATED_MAX = 10_000;
+    /// The API version of Docker 27.
+    private static final int ALWAYS_FORWARDS = 46;
+    /// The older versions that do so too.
+    private static final String MENDED = "26\\.1\\.[3-9].*";
 
     private final DockerApi api;
+    private final NetworkIds networkIds;
     /// By container id.
     private final Cache<String, Created> created = new Cache<>(CREATED_MAX);
-    /// The gateway for each watched directory of a container. Guarded by this, as all below.
-    private final Map<WatchKey, String> gateways = new HashMap<>();
+    /// By the watched directory of a container. Guarded by this, as all below.
+    private final Map<WatchKey, Addition> additions = new HashMap<>();
     /// Empty until the first container needs it.
     private Optional<WatchService> watcher = Optional.empty();
 
     /// What a container has from its creation on: its directory, and its own name servers.
-    private record Created(Path directory, List<String> servers) { }
-
-    ResolverFiles(DockerApi api) {
-        this.api = api;
+    private record Created(Path directory, List<String> servers) {
+        Optional<String> serverAmong(List<String> gateways) {
+            return servers.stream().filter(gateways::contains).findFirst();
+        }
     }
 
-    /// Has a container ask one of the gateways of its overlay networks from now on. Does nothing if
-    /// this process cannot change the engine's files.
-    void set(String container, List<String> gateways) throws IOException {
-        Optional<Created> found = api.endpoint.unix() ? created(container) : Optional.empty();
-        if (found.isPresent()) {
-            boolean served = found.get().servers().stream().anyMatch(gateways::contains);
-            String gateway = served || gateways.isEmpty() ? "" : gateways.getFirst();
-            watch(found.get().directory(), gateway);
-            write(found.get().directory(), gateway);
+    /// The lines that are put before and after the engine's.
+    private record Addition(String before, String after) {
+        static final Addition NONE = new Addition("", "");
+
+        static Addition first(String gateway) {
+            return new Addition(HEAD + gateway + "\n", "");
         }
+
+        static Addition last(String gateway) {
+            return new Addition("", HEAD + gateway + "\n");
+        }
+
+        String applyTo(String text) {
+            String engines = text.replaceFirst(HEAD + ".*\n", "");
+            return engines.contains("nameserver " + ResolverSettings.ENGINE)
+                    ? before + engines + after : engines;
+        }
+    }
+
+    ResolverFiles(DockerApi api, NetworkIds networkIds) {
+        this.api = api;
+        this.networkIds = networkIds;
+    }
+
+    /// Has a user's container ask a gateway of its overlay networks from now on. The container is
+    /// as listed or inspected. Does nothing if this process cannot change the engine's files.
+    void adjust(Json.Obj container) throws IOException {
+        List<String> gateways = gateways(container);
+        Optional<Created> found = created(container.str("Id"));
+        if (found.isEmpty()) {
+            return;
+        }
+        if (gateways.isEmpty() || found.get().serverAmong(gateways).isPresent()) {
+            setLastServer(container, found.get());
+        } else {
+            Addition first = Addition.first(gateways.getFirst());
+            watch(found.get().directory(), first);
+            write(found.get().directory(), first);
+        }
+    }
+
+    /// Like [#adjust] for a task, which has a gateway among its servers if the node answers there.
+    void adjustTask(Json.Obj container) throws IOException {
+        boolean needed = List.of("created", "running").contains(status(container))
+                && mayNotForward(container);
+        Optional<Created> found = needed ? created(container.str("Id")) : Optional.empty();
+        if (found.isPresent() && found.get().serverAmong(gateways(container)).isPresent()) {
+            setLastServer(container, found.get());
+        }
+    }
+
+    /// A running container is not watched for this, because each line of its log would be an event.
+    private void setLastServer(Json.Obj container, Created found) throws IOException {
+        Addition last = !mayNotForward(container) ? Addition.NONE
+                : found.serverAmong(gateways(container)).map(Addition::last).orElse(Addition.NONE);
+        watch(found.directory(), status(container).equals("running") ? Addition.NONE : last);
+        write(found.directory(), last);
+    }
+
+    /// Leaves a container's file to the engine again.
+    void reset(String container) throws IOException {
+        created(container).ifPresent(found -> {
+            watch(found.directory(), Addition.NONE);
+            write(found.directory(), Addition.NONE);
+        });
+    }
+
+    /// A list has the status itself, where an inspection has an object.
+    private static String status(Json.Obj container) {
+        return container.str("State") + container.obj("State").str("Status");
+    }
+
+    private List<String> gateways(Json.Obj container) throws IOException {
+        return networkIds.ofContainer(container).stream().map(NetworkIds.Known::gateway)
+                .filter(gateway -> !gateway.isEmpty()).sorted().toList();
+    }
+
+    /// Whether the engine may keep a container's queries to itself. A container with a network of
+    /// the engine's own does not count: musl asks all servers at once, and would believe the node
+    /// that the names there do not exist.
+    private boolean mayNotForward(Json.Obj container) throws IOException {
+        if (api.since(ALWAYS_FORWARDS)) {
+            return false;
+        }
+        List<NetworkIds.Known> networks = networkIds.ofContainer(container);
+        boolean onlyInternalOverlays = !networks.isEmpty() && networks.stream()
+                .allMatch(network -> network.internal() && !network.gateway().isEmpty());
+        return onlyInternalOverlays && !api.lastInfo().str("ServerVersion").matches(MENDED);
     }
 
     private Optional<Created> created(String container) throws IOException {
         Optional<Created> known = created.find(container);
-        if (known.isPresent()) {
+        if (known.isPresent() || !api.endpoint.unix()) {
             return known;
         }
         Json.Obj found = api.ask("/containers/" + container + "/json").found().asObj();
@@ -72,14 +159,13 @@ final class ResolverFiles implements AutoCloseable {
             return Optional.empty();
         }
         // `ResolvConfPath` is empty before the first start, and may be a file of the user's.
-        Path directory = Path.of(api.ask("/info").object("DockerRootDir").str("DockerRootDir"),
-                "containers", container);
+        Path directory = Path.of(api.lastInfo().str("DockerRootDir"), "containers", container);
         return Optional.of(created.put(container, new Created(directory,
                 found.obj("HostConfig").texts("Dns"))));
     }
 
-    private synchronized void watch(Path directory, String gateway) {
-        if (gateway.isEmpty() && watcher.isEmpty()) {
+    private synchronized void watch(Path directory, Addition addition) {
+        if (addition.equals(Addition.NONE) && watcher.isEmpty()) {
             return;
         }
         try {
@@ -89,9 +175,9 @@ final class ResolverFiles implements AutoCloseable {
                 Thread.ofVirtual().name("resolver-files").start(() -> follow(made));
             }
             WatchKey key = directory.register(watcher.get(), StandardWatchEventKinds.ENTRY_MODIFY);
-            gateways.put(key, gateway);
-            if (gateway.isEmpty()) {
-                gateways.remove(key);
+            additions.put(key, addition);
+            if (addition.equals(Addition.NONE)) {
+                additions.remove(key);
                 key.cancel();
             }
         } catch (IOException | ClosedWatchServiceException unwatched) {
@@ -115,21 +201,21 @@ final class ResolverFiles implements AutoCloseable {
         boolean changed = key.pollEvents().stream().map(WatchEvent::context)
                 .anyMatch(name -> name == null || FILE.equals(name));
         if (!key.reset()) {
-            gateways.remove(key);
+            additions.remove(key);
         } else if (changed) {
-            write((Path) key.watchable(), gateways.getOrDefault(key, ""));
+            write((Path) key.watchable(), additions.getOrDefault(key, Addition.NONE));
         }
     }
 
     /// Changes the file in place, because the container has it mounted.
-    private synchronized void write(Path directory, String gateway) {
+    private synchronized void write(Path directory, Addition addition) {
         try (FileChannel file = FileChannel.open(directory.resolve(FILE), StandardOpenOption.READ,
                 StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX);
             file.read(bytes);
             String text =
                     new String(bytes.array(), 0, bytes.position(), StandardCharsets.ISO_8859_1);
-            String wanted = withGateway(text, gateway);
+            String wanted = addition.applyTo(text);
             if (bytes.hasRemaining() && !wanted.equals(text)) {
                 file.write(ByteBuffer.wrap(wanted.getBytes(StandardCharsets.ISO_8859_1)), 0);
                 file.truncate(wanted.length());
@@ -139,19 +225,13 @@ final class ResolverFiles implements AutoCloseable {
         }
     }
 
-    private static String withGateway(String text, String gateway) {
-        String engines = text.replaceFirst("^" + HEAD + ".*\n", "");
-        return gateway.isEmpty() || !engines.contains("nameserver " + ResolverSettings.ENGINE)
-                ? engines : HEAD + gateway + "\n" + engines;
-    }
-
     @Override public synchronized void close() {
         try {
             if (watcher.isPresent()) {
                 watcher.get().close();
             }
         } catch (IOException e) {
-            gateways.clear();
+            additions.clear();
         }
     }
 }
