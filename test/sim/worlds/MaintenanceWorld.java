@@ -89,15 +89,17 @@ public final class MaintenanceWorld {
     /// Plays a seed in both worlds and returns a summary. A [Violation] has the story so far.
     ///
     /// One more log entry can decide which of two reports arrives first. So a difference between
-    /// the worlds counts only if they also differ on hosts of another speed.
+    /// the worlds counts only if they also differ on hosts of another speed. Replicas that
+    /// end together are placed in the order of their reports, which one more call to an engine can
+    /// change at any speed. So on those hosts they may exchange their places, which ends the play.
     public static String run(long seed) {
         Comparison first = compare(seed, ClusterWorld::steady);
         if (first.agrees) {
             return first.text;
         }
         Comparison second = compare(seed, ClusterWorld::steadyAndFaster);
-        Violation.unless(second.agrees, first.text);
-        return second.text + PLAYED_AGAIN;
+        Violation.unless(second.agrees || second.onlyExchanged, first.text);
+        return (second.agrees ? second.text : "replicas exchange their places") + PLAYED_AGAIN;
     }
 
     /// Returns whether a summary is that of a second try. A batch may have only a few of them.
@@ -106,7 +108,9 @@ public final class MaintenanceWorld {
     }
 
     /// Whether two worlds agree, with a summary or the story of their difference.
-    private record Comparison(boolean agrees, String text) { }
+    ///
+    /// @param onlyExchanged whether they differ only in which replica of a service starts where
+    private record Comparison(boolean agrees, boolean onlyExchanged, String text) { }
 
     private static Comparison compare(long seed, LongFunction<ClusterWorld> clusters) {
         MaintenanceWorld plain =
@@ -116,16 +120,19 @@ public final class MaintenanceWorld {
         int events = 0;
         for (int step = 0; step <= STEPS; step++) {
             List<Decision> expected = plain.play(step);
-            Optional<Decision> difference = difference(expected, other.play(step));
+            List<Decision> actual = other.play(step);
+            Optional<Decision> difference = difference(expected, actual);
             if (difference.isPresent()) {
-                return new Comparison(false, other.variant + " changes a decision: "
+                boolean exchanged = difference(ofAnyReplica(expected), ofAnyReplica(actual))
+                        .isEmpty();
+                return new Comparison(false, exchanged, other.variant + " changes a decision: "
                         + difference.get().what + plain.story.all() + "\nand in the other world:"
                         + other.story.lastStep());
             }
             events += expected.size();
             electSameLeader(List.of(plain, other));
         }
-        return new Comparison(true,
+        return new Comparison(true, false,
                 "starts and ends " + events + ", virtual s " + plain.cluster.ms() / 1000);
     }
 
@@ -146,6 +153,13 @@ public final class MaintenanceWorld {
 
     /// A start or an end of a container, and its time since the beginning of its step.
     private record Decision(String what, long afterMs) { }
+
+    /// Returns the decisions without the slots' numbers in their starts.
+    private static List<Decision> ofAnyReplica(List<Decision> decisions) {
+        return decisions.stream().map(decision -> new Decision(
+                decision.what.replaceFirst("\\.\\d+( .* starts)$", "$1"), decision.afterMs))
+                .toList();
+    }
 
     private static Optional<Decision> difference(List<Decision> expected, List<Decision> actual) {
         List<Decision> left = new ArrayList<>(actual);
