@@ -242,7 +242,10 @@ public final class Lifecycle implements AutoCloseable {
         }
         List<String> attached = node.attachments();
         LeavePlan plan = leave.plan();
-        if (plan.announces() && leave.announce()) {
+        if (!plan.announces()) {
+            // After a crash before the key is deleted, the next join deletes it.
+            Origin.disclaim(host);
+        } else if (leave.announce()) {
             announced.set(Optional.of(leave));
         }
         end(node.state(), attached, host.dir()::wipe);

@@ -59,6 +59,7 @@ class IdentitySlow {
     }
 
     /// Without its origin, the copy is like the clone of a disk on a machine with the same UUID.
+    /// It gets its key back after the leave, as if it had crashed before deleting that.
     @Test
     void refusedCopyLeavesWithoutExpellingTheOriginal() throws IOException {
         try (TestCluster cluster = TestCluster.of(1, 1); Lab clone = Lab.ofProcesses()) {
@@ -69,6 +70,8 @@ class IdentitySlow {
             Lab.await("the copy is refused",
                     () -> TestCluster.info(clone).str("LocalNodeState").equals("error"));
             clone.swarm("leave").ok();
+            Files.copy(cluster.node(1).state().resolve("node.key"),
+                    clone.state().resolve("node.key"));
             clone.swarm("join", "--token", cluster.token("worker"), cluster.address(0)).ok();
             assertNotEquals(cluster.id(1), clone.nodeId());
             cluster.awaitStates(TreeMap::new);

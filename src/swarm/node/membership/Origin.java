@@ -31,6 +31,7 @@ import swarm.runtime.HostInterface;
 public record Origin(String machine, long inode, String hostname, List<String> addresses) {
     private static final List<String> MACHINE_IDS = List.of("/sys/class/dmi/id/product_uuid",
             "/sys/firmware/devicetree/base/serial-number");
+    private static final long NO_INODE = 0;
 
     /// Records this directory on this machine as the original.
     public static void claim(NodeContext host) {
@@ -39,6 +40,18 @@ public record Origin(String machine, long inode, String hostname, List<String> a
             if (!saved(host).equals(Optional.of(here))) {
                 host.files().replace(StateDir.ORIGIN, RecordCodec.toBytes(here, JsonView.LOG));
             }
+        } catch (IOException full) {
+            host.log().warn("cannot save " + StateDir.ORIGIN, full);
+        }
+    }
+
+    /// Records that this directory is a copy, although nothing on this host shows that.
+    public static void disclaim(NodeContext host) {
+        try {
+            Origin made = saved(host).orElse(here(host));
+            host.files().replace(StateDir.ORIGIN, RecordCodec.toBytes(
+                    new Origin(made.machine, NO_INODE, made.hostname, made.addresses),
+                    JsonView.LOG));
         } catch (IOException full) {
             host.log().warn("cannot save " + StateDir.ORIGIN, full);
         }
