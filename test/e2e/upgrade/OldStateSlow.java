@@ -28,6 +28,8 @@ class OldStateSlow {
     static final String PATIENT = "7d905c72-patient";
     private static final String ORIGIN = "1b5cece9-origin";
     private static final String ORIGIN_PASSPHRASE = "grüße aus 0.9.0";
+    private static final String PAUSED = "1c819a71-paused";
+    private static final String PAUSED_PASSPHRASE = "grüße aus 0.10.0";
     static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
             .resolve("golden/state");
 
@@ -115,6 +117,21 @@ class OldStateSlow {
     @Test
     void exportOfTheNinthReleaseIsImported() throws IOException {
         assertImported(ORIGIN, ORIGIN_PASSPHRASE);
+    }
+
+    @Test
+    void killedNodeOfTheTenthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(PAUSED);
+    }
+
+    @Test
+    void backupOfTheTenthReleaseIsRestored() throws IOException {
+        assertRestored(PAUSED, PAUSED_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheTenthReleaseIsImported() throws IOException {
+        assertImported(PAUSED, PAUSED_PASSPHRASE);
     }
 
     static void assertImported(String recorded, String passphrase) throws IOException {

@@ -12,7 +12,7 @@ import java.nio.file.StandardCopyOption;
 /// commit in the cache that has JUnit.
 public final class ReleasedJar {
     /// The commit of the last release, from which the gate upgrades.
-    public static final String LAST = "1b5cece9";
+    public static final String LAST = "1c819a71";
 
     private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
     private static final String GIT = "git -c safe.directory='*' -C '" + ROOT + "'";

@@ -24,7 +24,7 @@ class RollingUpgradeSoak extends StackHosts {
     @Test @Timeout(1_200)
     void stackKeepsItsContainersAndIsServedAtEveryStep() throws IOException {
         String released = ReleasedJar.of(ReleasedJar.LAST);
-        String old = "0.9.0";
+        String old = "0.10.0";
         form(released);
         deploy(1);
         List<String> containers = containers();

@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UpgradeSoak {
     private static final String THIS = System.getProperty("swarm.jar");
     private static final int MANAGERS = 3;
-    private static final String WAY_OUT = "Upgrade the swarm to 0.9.0 first";
+    private static final String WAY_OUT = "Upgrade the swarm to 0.10.0 first";
 
     /// The upgraded manager has no leader until the others follow it.
     @ParameterizedTest
-    @ValueSource(strings = {"eb74e20", "7d905c72"})
+    @ValueSource(strings = {"eb74e20", "1b5cece9"})
     void olderDaemonIsRefusedWithTheWayOut(String commit) throws IOException {
         try (TestCluster cluster = TestCluster.of(MANAGERS, ReleasedJar.of(commit))) {
             cluster.heartbeat("60s");
