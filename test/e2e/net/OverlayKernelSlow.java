@@ -108,6 +108,13 @@ class OverlayKernelSlow {
                 && run("iptables -t nat -S SWARM-" + number).contains("-d 10.0.");
     }
 
+    /// udev replaces only a hardware address that the kernel has chosen. 3 is NET_ADDR_SET.
+    @Test void tunnelIsCreatedWithItsHardwareAddress() throws IOException, InterruptedException {
+        apply(front);
+        assertEquals("3", run("unshare --mount sh -c 'mount -t sysfs sysfs /sys; "
+                + "cat /sys/class/net/vx4097/addr_assign_type'"));
+    }
+
     @Test void hostWithoutIpv6IsConnected() throws IOException, InterruptedException {
         Files.writeString(WITHOUT_IPV6, "1");
         try {

@@ -1,5 +1,7 @@
 package swarm.net.kernel;
 
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -86,10 +88,18 @@ record Tunnel(SortedMap<String, String> neighbours, SortedMap<String, String> ho
     static String creation(Network network, String from, long port) {
         return "link set " + network.bridge() + " address "
                 + TaskNetwork.macAddress(network.gateway()) + " type bridge nf_call_iptables 1\n"
-                + "link add " + device(network) + " mtu " + network.mtu() + " master "
-                + network.bridge() + " up type vxlan id " + network.vxlanId()
+                + "link add " + device(network) + " address " + macAddress(network)
+                + " mtu " + network.mtu() + " master " + network.bridge()
+                + " up type vxlan id " + network.vxlanId()
                 + " nolearning proxy dstport " + port + (from.isEmpty() ? "" : " local " + from)
                 + "\nlink set " + device(network) + " type bridge_slave learning off\n";
+    }
+
+    /// Returns a hardware address for the device that no container has. A device that is created
+    /// without one gets it from udev a moment later, and the kernel then drops all its neighbours.
+    private static String macAddress(Network network) {
+        byte[] id = ByteBuffer.allocate(Integer.BYTES).putInt((int) network.vxlanId()).array();
+        return "02:53:" + HexFormat.ofDelimiter(":").formatHex(id);
     }
 
     /// Whether a line of `ip -d -o link` shows a tunnel with this source address and port.
