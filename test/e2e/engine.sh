@@ -17,7 +17,8 @@
 # else. Needs root, dockerd, the docker client and a static busybox. ENGINE_NETNS=NAME runs the
 # engine in that network namespace. With ENGINE_LIVE_RESTORE=false its containers end with it, and it
 # can have Docker's own swarm. ENGINE_HOSTNAME gives it a host name of its own. ENGINE_FLAGS are further
-# flags of dockerd. Everything is stopped by the pid that the engine wrote into DIR.
+# flags of dockerd. A network namespace also gets udev (udev.sh), unless ENGINE_UDEV=false.
+# Everything is stopped by the pid that the engine wrote into DIR.
 set -eu
 
 usage() { sed -n '4,10s/^# \{0,4\}//p' "$0" >&2; exit 2; }
@@ -107,6 +108,9 @@ choose() {
 
 launch() {
     choose
+    if [ -n "$enter" ] && [ "${ENGINE_UDEV:-true}" = true ] && ! alive "$dir/udev.pid"; then
+        sh "$(dirname "$0")/udev.sh" "$dir" "$ENGINE_NETNS"
+    fi
     make_bridge
     rules=true
     [ -n "$enter" ] || rules=false
@@ -170,6 +174,7 @@ start)
 restart|halt)
     halt "$dir/pid" "${3:-TERM}"
     halt "$containerd" KILL
+    halt "$dir/udev.pid" TERM
     [ "$1" = restart ] || exit 0
     launch
     echo "unix://$socket"
@@ -182,6 +187,7 @@ stop)
     fi
     halt "$dir/pid" TERM
     halt "$containerd" KILL
+    halt "$dir/udev.pid" TERM
     # Lazily, because a killed process may close its files a moment after it has ended.
     awk -v d="$dir/" 'index($2, d) == 1 {print $2}' /proc/mounts | sort -r | while read -r mount; do
         umount -l "$mount"

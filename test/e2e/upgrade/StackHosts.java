@@ -76,7 +76,7 @@ abstract class StackHosts {
     void form(String jar, int workers) throws IOException {
         net = TestNetwork.of(managers + workers);
         for (int host = 0; host < managers + workers; host++) {
-            engines.add(TestEngine.start(net, host));
+            engines.add(TestEngine.startWithoutUdev(net, host));
             nodes.add(Lab.ofContainers(engines.getLast().host()));
             nodes.getLast().install(jar);
             start(host);

@@ -3,6 +3,7 @@ package e2e.upgrade;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import e2e.Lab;
+import e2e.TestEngine;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,10 +17,11 @@ class StackUpgradeSlow extends StackHosts {
     }
 
     @Test
-    void upgradedManagerKeepsItsContainersAndGetsNewOnes() throws IOException {
+    void upgradedManagerHealsItsNetworkKeepsItsContainersAndGetsNewOnes() throws IOException {
         form(ReleasedJar.of(ReleasedJar.LAST));
         deploy(1);
         List<String> containers = containers();
+        breakNetworkAsUdevDoes(1);
         nodes.get(1).stop();
         nodes.get(1).install(THIS);
         start(1);
@@ -29,5 +31,16 @@ class StackUpgradeSlow extends StackHosts {
         awaitServed(1);
         assertEquals(containers, containers());
         deploy(2);
+    }
+
+    /// The real udev does this only if it is slower than the daemon.
+    private void breakNetworkAsUdevDoes(int host) throws IOException {
+        TestEngine engine = engines.get(host);
+        String client = engine.container("demo_client1");
+        String pid = engine.docker("inspect", "-f", "{{.State.Pid}}", client).ok().text();
+        net.sh(host, "ip link set vx4097 address 0a:00:00:00:00:01 && "
+                + "nsenter --net --target " + pid + " ip neigh flush all");
+        assertEquals("", engine.docker("exec", client, "timeout", "5", "wget", "-qO-",
+                "http://server1").text());
     }
 }
