@@ -66,9 +66,9 @@ class InstalledUpgradeSoak {
         assertEquals(containers, containers());
 
         node(3).sh("swarm service create -d --name later --no-resolve-image --replicas 0 busybox");
-        type(1, "install -m 644", old);
-        type(2, "install -m 644", old);
-        type(3, "tar -xzf old/", old);
+        type(1, "java -jar old/", old);
+        type(2, "java -jar old/", old);
+        type(3, "mkdir old/bundle", old);
         assertEquals(containers, containers());
         node(1).sh("swarm service scale later=0; swarm service rm later");
 
