@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
-import e2e.TestEngine;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -14,9 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,8 +21,6 @@ import java.util.stream.Stream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sim.TestObjects;
@@ -40,73 +35,11 @@ import swarm.core.routes.RouteTables;
 import swarm.net.dns.DnsServer;
 import swarm.net.kernel.Overlay;
 
-/// What the kernel gets for the swarm's networks. The test makes the bridges in place of an engine.
-class OverlayKernelSlow {
-    private static final long PORT = 4_789;
-    private static final NodeId NODE = new NodeId("n1");
+/// What the kernel gets for the swarm's networks.
+class OverlayKernelSlow extends KernelBridges {
     /// Whether new interfaces have no IPv6 address, and so none at all.
     private static final Path WITHOUT_IPV6 =
             Path.of("/proc/sys/net/ipv6/conf/default/disable_ipv6");
-
-    private final Network front = TestObjects.network("front", 1, false);
-    private final Network back = TestObjects.network("back", 2, false);
-    private Overlay overlay = overlay();
-
-    private static Overlay overlay() {
-        return new Overlay(Optional.empty(), () -> Set.of("8082/udp"),
-                _ -> { }, _ -> { }, _ -> { });
-    }
-
-    @BeforeEach void makeBridges() throws IOException {
-        TestEngine.need("own".equals(System.getenv("SWARM_TEST_WORLD"))
-                && Overlay.missing().isEmpty(), "a network of its own, and " + Overlay.missing());
-        run("echo 1 >/proc/sys/net/ipv4/ip_forward");
-        for (Network network : List.of(front, back)) {
-            run("ip link add " + network.bridge() + " type bridge; ip addr add "
-                    + network.gateway() + "/24 dev " + network.bridge() + "; ip link set "
-                    + network.bridge() + " up");
-        }
-    }
-
-    @AfterEach void clean() throws IOException, InterruptedException {
-        set(List.of());
-        overlay.awaitApplied();
-        overlay.close();
-        run("ip link del br-vx4097; ip link del br-vx4098; true");
-    }
-
-    private void set(List<NetworkTable> tables) {
-        overlay.set(RouteTables.of(NODE, PORT, true, tables), () -> { });
-    }
-
-    private static String run(String script) throws IOException {
-        return CommandResult.run(Map.of(), List.of("sh", "-c", script)).ok().text();
-    }
-
-    /// Has two tasks on each network, one of them on another host.
-    private void apply(Network... networks) throws InterruptedException {
-        set(Stream.of(networks).map(network -> NetworkTable.of(network,
-                List.of(task(network, 1, 11, 1), task(network, 2, 12, 2)))).toList());
-        overlay.awaitApplied();
-    }
-
-    private void applyFront(NetworkEndpoint... tasks) throws InterruptedException {
-        set(List.of(NetworkTable.of(front, List.of(tasks))));
-        overlay.awaitApplied();
-    }
-
-    private static NetworkEndpoint task(Network network, int number, int address, int host) {
-        return new NetworkEndpoint(new TaskId("t" + number), network.subnet().address(address),
-                new NodeId("n" + host), "10.77.0." + host, List.of("web." + number),
-                List.of("web"), network.subnet().address(2), List.of(), true, false, false);
-    }
-
-    /// Whether packets find the task on the other host, and those for the service find its tasks.
-    private static boolean works(String number) throws IOException {
-        return run("bridge fdb show dev vx" + number).contains("dst 10.77.0.2")
-                && run("iptables -t nat -S PREROUTING").contains("-j SWARM-" + number)
-                && run("iptables -t nat -S SWARM-" + number).contains("-d 10.0.");
-    }
 
     /// udev replaces only a hardware address that the kernel has chosen. 3 is NET_ADDR_SET.
     @Test void tunnelIsCreatedWithItsHardwareAddress() throws IOException, InterruptedException {
@@ -309,9 +242,9 @@ class OverlayKernelSlow {
                 List.of(NetworkTable.of(network, List.of(task(network, 1, 11, 1)))));
     }
 
-    @Test void checkOfAnIntactKernelNeitherForksTheJvmNorWritesRules(@TempDir Path dir)
-            throws IOException {
-        overlay.set(withPort(false), () -> { });
+    @Test void checkOfAnIntactKernelNeitherForksTheJvmNorWrites(@TempDir Path dir)
+            throws IOException, InterruptedException {
+        overlay.set(withPort(true), () -> { });
         overlay.awaitApplied();
         check();
         try (Recording recording = new Recording()) {
@@ -322,9 +255,21 @@ class OverlayKernelSlow {
         }
         assertEquals(List.of(), RecordingFile.readAllEvents(dir.resolve("starts.jfr")).stream()
                 .filter(start -> "networks".equals(start.getThread().getJavaName())).toList());
-        String programs = StartedPrograms.during(dir.resolve("check"), this::check).toString();
-        assertTrue(programs.contains("iptables-save") && !programs.contains("iptables-restore"),
-                programs);
+        assertCheckOnlyLists(dir.resolve("ports"));
+        apply(front, back);
+        assertCheckOnlyLists(dir.resolve("networks"));
+    }
+
+    /// Each write is a batch with `-force`, or a restore. Another pass may run beside the check, so
+    /// the count has to be right only once.
+    private void assertCheckOnlyLists(Path trace) throws IOException {
+        Lab.await("a check starts six programs", () -> {
+            List<String> programs = StartedPrograms.during(trace, this::check);
+            assertEquals(List.of(), programs.stream()
+                    .filter(start -> start.matches(".*(-force|-restore).*")).toList());
+            return programs.stream().filter(start -> start.matches(".*/(ip|bridge).*"))
+                    .count() == 6;
+        });
     }
 
     @Test void checkRepairsTheTunnelForPortsAndTheRoutesToSubnets() throws IOException {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import swarm.core.model.Problem;
@@ -20,6 +21,9 @@ final class Firewall {
     static final long CHECK_MS = 10_000;
 
     private final Iptables iptables = new Iptables();
+    private final Consumer<String> onDamage;
+    /// What was written last, by owner. It only tells a repair from a change, for the log.
+    private final TreeMap<String, Ruleset> written = new TreeMap<>();
     /// What the kernel has, by owner; empty if it has to be read.
     private Optional<TreeMap<String, Ruleset>> known = Optional.empty();
     /// The position in `filter FORWARD` after the user's rules in DOCKER-USER, as last read.
@@ -33,6 +37,11 @@ final class Firewall {
     private final Map<String, Staged> staged = new LinkedHashMap<>();
 
     private record Staged(String purpose, UnaryOperator<Ruleset> rules) { }
+
+    /// `onDamage` receives the name of each part that another program has changed.
+    Firewall(Consumer<String> onDamage) {
+        this.onDamage = onDamage;
+    }
 
     /// Has the rules read again when they are needed next.
     void forget() {
@@ -124,13 +133,32 @@ final class Firewall {
             changes = changes(wanted);
         }
         TreeMap<String, Ruleset> all = known.orElseThrow();
+        if (!changes.isEmpty() && problem().isEmpty()) {
+            reportDamage(all);
+        }
+        written.keySet().removeAll(wanted.keySet());
         forget();
         Subprocess.Result done = iptables.restore(changes);
         if (done.succeeded()) {
             all.putAll(wanted);
             known = Optional.of(all);
+            written.putAll(wanted);
+            written.values().removeIf(Ruleset::isEmpty);
         }
         return done;
+    }
+
+    /// Reports once that the kernel lacks rules that were written.
+    private void reportDamage(TreeMap<String, Ruleset> there) {
+        boolean isIntact = true;
+        for (Map.Entry<String, Ruleset> owner : written.entrySet()) {
+            Ruleset rules = there.getOrDefault(owner.getKey(), new Ruleset());
+            isIntact &= rules.contains(owner.getValue());
+            owner.setValue(rules);
+        }
+        if (!isIntact) {
+            onDamage.accept("the firewall rules");
+        }
     }
 
     private String changes(Map<String, Ruleset> wanted) throws IOException {

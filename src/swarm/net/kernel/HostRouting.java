@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import swarm.core.model.Network;
 import swarm.core.model.Peer;
 import swarm.core.model.Problem;
@@ -15,19 +16,23 @@ import swarm.core.routes.RouteTables;
 /// with the machines in [SharedSubnets]. Owned by one thread.
 final class HostRouting implements AutoCloseable {
     private final Firewall firewall;
-    private final PolicyRouting policy = new PolicyRouting();
+    private final PolicyRouting policy;
+    private final Consumer<String> onDamage;
     /// The routes that were written last; empty if they have to be compared.
     private Optional<Written> written = Optional.empty();
 
     private record Written(List<Network> networks, SharedSubnets shared) { }
 
-    HostRouting(Firewall firewall) {
+    /// `onDamage` receives the name of each part that another program has changed.
+    HostRouting(Firewall firewall, Consumer<String> onDamage) {
+        this.onDamage = onDamage;
+        this.policy = new PolicyRouting(() -> onDamage.accept("the routing rules"));
         this.firewall = firewall;
     }
 
     /// Writes the routes, and stages the rules that set the marks.
     void write(Pass pass) throws IOException {
-        if (pass.devices()) {
+        if (pass.readsDevices()) {
             writeRoutes(pass);
         }
         SharedSubnets shared = written.orElseThrow().shared();
@@ -46,22 +51,25 @@ final class HostRouting implements AutoCloseable {
         } else if (written.isPresent() && written.get().networks().equals(networks)) {
             shared = written.get().shared();
         } else {
-            shared = SharedSubnets.parse(
-                    Command.output("ip", "-4", "-o", "route", "show", "table", "all"), present);
+            shared = SharedSubnets.parse(Listing.readRoutes(), present);
         }
         List<RoutingRules.Rule> rules = new ArrayList<>(shared.routing());
         tables.forwarding().ifPresent(_ -> rules.addAll(PortTunnel.rules(tables)));
         policy.apply(rules, pass.listing().map(Listing::rules));
         if (written.filter(last -> last.shared() == shared).isEmpty()) {
+            boolean wasWritten = written.map(last -> last.shared().routes())
+                    .equals(Optional.of(shared.routes()));
             written = Optional.empty();
-            shared.write();
+            if (shared.write() && wasWritten) {
+                onDamage.accept("the routes to machines in a network's subnet");
+            }
             written = Optional.of(new Written(networks, shared));
         }
     }
 
     /// The kernel adds the route to a device's subnet only together with the address. A failure is
     /// ignored, because the engine may be creating or removing the bridge.
-    private static void restoreSubnetRoutes(Pass pass, String shown) throws IOException {
+    private void restoreSubnetRoutes(Pass pass, String shown) throws IOException {
         StringBuilder commands = new StringBuilder();
         for (NetworkTable table : pass.networks()) {
             Network network = table.network();
@@ -72,7 +80,9 @@ final class HostRouting implements AutoCloseable {
             String address = pass.tables().self().orElseThrow().calledBy(0);
             commands.append(missingRoute(Peer.PAIRS, PortTunnel.DEVICE, address, shown));
         }
-        Command.batch("ip", commands.toString());
+        if (!commands.isEmpty() && Command.batch("ip", commands.toString()).succeeded()) {
+            onDamage.accept("the route to a subnet of the swarm");
+        }
     }
 
     /// Returns the command that adds a route; empty if the route is `shown`, or the address is not.

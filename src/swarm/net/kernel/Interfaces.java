@@ -35,6 +35,8 @@ final class Interfaces {
     private final TreeMap<String, String> links = new TreeMap<>();
     /// The name of the interface for each IP address.
     private final TreeMap<String, String> addresses = new TreeMap<>();
+    /// Each interface with each of its IP addresses, as in `eth0 10.77.0.1`.
+    private final TreeSet<String> assigned = new TreeSet<>();
 
     /// The interfaces in each bridge, by its name.
     private final TreeMap<String, List<String>> members = new TreeMap<>();
@@ -54,6 +56,7 @@ final class Interfaces {
                 all.links.put(words.group(1), line + " ");
             } else if (words.usePattern(ADDRESS).lookingAt()) {
                 all.addresses.put(words.group(2), words.group(1));
+                all.assigned.add(words.group(1) + " " + words.group(2));
             }
         }
         all.names().forEach(name -> all.members
@@ -93,6 +96,18 @@ final class Interfaces {
     int index(String name) {
         return links.containsKey(name)
                 ? Integer.parseInt(link(name), 0, link(name).indexOf(':'), 10) : 0;
+    }
+
+    boolean isUp(String name) {
+        return link(name).contains(",UP");
+    }
+
+    boolean hasMtu(String name, long mtu) {
+        return value(name, "mtu").equals(Long.toString(mtu));
+    }
+
+    boolean hasAddress(String name, String address) {
+        return assigned.contains(name + " " + address);
     }
 
     /// Whether an address is one of this machine.
@@ -180,6 +195,15 @@ final class Interfaces {
         } catch (IOException gone) {
             return false;
         }
+    }
+
+    /// Turns a setting of an interface on, unless it is. Returns whether it was off.
+    static boolean enable(String name, String key) throws IOException {
+        boolean wasOff = Files.readString(setting(name, key)).startsWith("0");
+        if (wasOff) {
+            Files.writeString(setting(name, key), "1");
+        }
+        return wasOff;
     }
 
     /// Returns the file of one of an interface's settings for IPv4.

@@ -14,7 +14,8 @@ import swarm.runtime.Time;
 
 /// Configures this machine's kernel according to the tables. It compares with what the kernel has,
 /// so it does not matter what was there before: after a restart of the daemon, traffic goes on
-/// while it looks. Every ten seconds it compares again, and repairs what others have changed.
+/// while it looks. Every ten seconds it compares again, and repairs and logs what others have
+/// changed; [Listing] names all of it.
 ///
 /// Every change takes the same three steps, so that no packet is sent where nothing awaits it:
 ///
@@ -27,17 +28,17 @@ final class Kernel implements AutoCloseable {
     /// How soon this daemon takes over the names from another one on this machine that has ended.
     private static final long TAKE_OVER_MS = 1_000;
 
-    private final Firewall firewall = new Firewall();
-    private final KernelNode node = new KernelNode(firewall);
-    private final HostRouting routing = new HostRouting(firewall);
+    private final Firewall firewall;
+    private final KernelNode node;
+    private final HostRouting routing;
     private final NameService names;
     private final KernelNetworks networks;
     private final Supplier<Set<String>> bound;
     private final Consumer<String> onCheck;
     /// When to compare with the kernel next, in monotonic ms.
     private volatile long checkAt;
-    /// Whether the kernel may have something of ours.
-    private boolean used;
+    /// Whether the last tables needed nothing of the kernel, and all of ours was removed from it.
+    private boolean idle = true;
 
     /// The last tables, with the interfaces that were read for them; empty if they have failed.
     private Optional<Applied> last = Optional.empty();
@@ -51,29 +52,32 @@ final class Kernel implements AutoCloseable {
     /// `bound` gives the published ports that the daemon has bound. `onCheck` receives the output
     /// of `iptables-save` at each check.
     Kernel(Supplier<Set<String>> bound, Consumer<String> log, Consumer<String> onCheck) {
+        Consumer<String> onDamage =
+                part -> log.accept("another program has changed " + part + "; repairing that");
+        this.firewall = new Firewall(onDamage);
+        this.node = new KernelNode(firewall, onDamage);
+        this.routing = new HostRouting(firewall, onDamage);
         this.names = new NameService(log);
-        this.networks = new KernelNetworks(firewall, names);
+        this.networks = new KernelNetworks(firewall, names, onDamage);
         this.bound = bound;
         this.onCheck = onCheck;
     }
 
     /// Applies the tables, as far as the kernel takes them. Returns the first problem, whose
-    /// cause is empty if there is none. Without `look`, no interface has changed since the last
-    /// call. A node has hundreds, and most tasks that change are on other nodes.
-    Problem apply(RouteTables tables, boolean look) {
-        boolean wanted = isWanted(tables);
-        if (!wanted && !used && !hasDevice()) {
+    /// cause is empty if there is none. `least` is `TASKS` if no interface has changed since the
+    /// last call. A node has hundreds, and most tasks that change are on other nodes.
+    Problem apply(RouteTables tables, Pass.Mode least) {
+        if (idle && !needsKernel(tables) && !hasDevice()) {
             return Netfilter.NONE;
         }
-        boolean trusted = last.isPresent();
-        if (!write(tables, look) && trusted) {
+        boolean followsSuccess = last.isPresent();
+        if (!write(tables, mode(tables, least)) && followsSuccess) {
             // Another program may have changed the kernel since it was read.
-            checkNext();
-            write(tables, true);
+            write(tables, Pass.Mode.CHECK);
         }
-        used = wanted || !failures.isEmpty() || hasDevice();
+        idle = !needsKernel(tables) && failures.isEmpty() && !hasDevice();
         firewall.problem().ifPresent(failures::add);
-        if (wanted && !lacking.equals(Netfilter.NONE)) {
+        if (needsKernel(tables) && !lacking.equals(Netfilter.NONE)) {
             failures.add(lacking);
         }
         if (last.isPresent() && tables.forwarding().isPresent()
@@ -91,18 +95,27 @@ final class Kernel implements AutoCloseable {
         checkAt = 0;
     }
 
+    private Pass.Mode mode(RouteTables tables, Pass.Mode least) {
+        if (Time.now() >= checkAt) {
+            return Pass.Mode.CHECK;
+        }
+        boolean onlyTasksDiffer =
+                last.filter(applied -> applied.tables().differsOnlyInTasks(tables)).isPresent();
+        return onlyTasksDiffer && !names.waits() ? least : Pass.Mode.DEVICES;
+    }
+
     /// Takes the three steps. Returns whether the kernel has accepted all at the first attempt.
-    private boolean write(RouteTables tables, boolean look) {
+    private boolean write(RouteTables tables, Pass.Mode mode) {
         failures.clear();
         try {
-            Pass pass = begin(tables, look);
-            if (pass.devices() && !pass.networks().isEmpty()) {
+            Pass pass = begin(tables, mode);
+            if (pass.readsDevices() && !pass.networks().isEmpty()) {
                 names.refreshUpstream();
             }
             writeWays(pass);
             boolean accepted = firewall.commit(failures);
             attract(pass);
-            if (pass.devices()) {
+            if (pass.readsDevices()) {
                 lacking = findLacking(pass);
             }
             last = failures.isEmpty() ? Optional.of(new Applied(tables, pass.interfaces()))
@@ -127,19 +140,21 @@ final class Kernel implements AutoCloseable {
         return Netfilter.OF_HOST.problem(!pass.networks().isEmpty(), own, outward);
     }
 
-    private Pass begin(RouteTables tables, boolean look) throws IOException {
-        if (Time.now() >= checkAt) {
-            checkAt = Time.now() + Firewall.CHECK_MS;
-            firewall.forget();
-            Listing listing = Listing.read();
-            attempt(() -> firewall.onSaved(listing.firewall()));
-            onCheck.accept(listing.firewall().output());
-            return new Pass(tables, listing.interfaces(), true, Optional.of(listing));
-        }
-        boolean devices = look || names.waits()
-                || last.filter(applied -> applied.tables().differsOnlyInTasks(tables)).isEmpty();
-        Interfaces interfaces = devices ? Interfaces.read() : last.orElseThrow().interfaces();
-        return new Pass(tables, interfaces, devices, Optional.empty());
+    private Pass begin(RouteTables tables, Pass.Mode mode) throws IOException {
+        return switch (mode) {
+            case TASKS -> new Pass(tables, mode, last.orElseThrow().interfaces(), Optional.empty());
+            case DEVICES -> new Pass(tables, mode, Interfaces.read(), Optional.empty());
+            case CHECK -> beginCheck(tables);
+        };
+    }
+
+    private Pass beginCheck(RouteTables tables) throws IOException {
+        checkAt = Time.now() + Firewall.CHECK_MS;
+        firewall.forget();
+        Listing listing = Listing.read();
+        attempt(() -> firewall.onSaved(listing.firewall()));
+        onCheck.accept(listing.firewall().output());
+        return new Pass(tables, Pass.Mode.CHECK, listing.interfaces(), Optional.of(listing));
     }
 
     /// Each part writes its ways and stages its rules. One that fails does not stop the others.
@@ -148,22 +163,22 @@ final class Kernel implements AutoCloseable {
             attempt(() -> routing.write(pass));
             attempt(() -> node.writeRelay(pass));
             node.stageRules(pass, bound.get());
-            if (pass.devices() && !hasDevice()) {
+            if (pass.readsDevices() && !hasDevice()) {
                 // The first tunnel opens a port, which these rules close to strangers.
                 firewall.commit(failures);
             }
         }
         attempt(() -> networks.removeGone(pass));
         attempt(() -> networks.write(pass));
-        pass.networks().forEach(table -> attempt(() -> networks.repair(table, pass)));
-        if (pass.devices()) {
+        attempt(() -> networks.repairs(pass).forEach(this::attempt));
+        if (pass.readsDevices()) {
             attempt(() -> networks.updateInterfaces(pass.interfaces()));
         }
     }
 
     private void attract(Pass pass) throws IOException {
         RouteTables tables = pass.tables();
-        if (pass.devices()) {
+        if (pass.readsDevices()) {
             if (tables.owner()) {
                 attempt(() -> node.writeTunnel(pass));
                 attempt(() -> routing.checkReplies(tables).ifPresent(failures::add));
@@ -171,14 +186,14 @@ final class Kernel implements AutoCloseable {
             pass.networks().forEach(table -> attempt(() -> networks.serve(table.network(), pass)));
         }
         names.publish(pass.networks(), tables.unreachable());
-        names.writeRules(firewall, pass.local(), pass.check());
+        names.writeRules(firewall, pass.local(), pass.isCheck());
         names.problem().ifPresent(failures::add);
-        if (tables.owner() && !isWanted(tables)) {
+        if (tables.owner() && !needsKernel(tables)) {
             node.removeRelay(pass.interfaces());
         }
     }
 
-    private static boolean isWanted(RouteTables tables) {
+    private static boolean needsKernel(RouteTables tables) {
         return !tables.networks().isEmpty() || tables.forwarding().isPresent();
     }
 
@@ -200,7 +215,7 @@ final class Kernel implements AutoCloseable {
         if (names.waits()) {
             return TAKE_OVER_MS;
         }
-        return used ? Math.max(TAKE_OVER_MS, checkAt - Time.now()) : 0;
+        return idle ? 0 : Math.max(TAKE_OVER_MS, checkAt - Time.now());
     }
 
     /// Closes the DNS servers. The kernel keeps its configuration, because containers keep running.

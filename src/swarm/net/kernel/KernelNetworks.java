@@ -3,13 +3,13 @@ package swarm.net.kernel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -22,6 +22,7 @@ import swarm.core.model.Peer;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
 import swarm.core.store.SharedMap;
+import swarm.runtime.IoAction;
 import swarm.runtime.Subprocess;
 
 /// Configures the kernel for each network whose bridge the engine has created. Several daemons of a
@@ -32,17 +33,19 @@ final class KernelNetworks {
     /// By tunnel, the index of the bridge that a network is or was to be configured for. An engine
     /// that creates a bridge again gives it another index.
     private final TreeMap<String, Integer> configured = new TreeMap<>();
-    /// What the kernel has of these, as far as that is certain. Other networks are read from it.
+    /// What was written for these, until the kernel is seen to differ. Others are read from it.
     private final TreeMap<String, Written> written = new TreeMap<>();
     private final Firewall firewall;
-    /// The containers' interfaces in the bridges that reflect, as last seen.
+    /// The containers' interfaces that had hairpin mode after the last pass.
     private final TreeSet<String> reflecting = new TreeSet<>();
     private final NameService names;
+    private final Consumer<String> onDamage;
 
-    /// The inputs of a network's tunnel and rules. `from` is the source address. `way` gives the
-    /// host for each container that needs one, and depends only on `peers` and `ownHosts`.
+    /// The inputs of a network's tunnel and rules. `way` gives the host for each container that
+    /// needs one, and depends only on `peers` and `ownHosts`.
     private record Written(NetworkTable table, SortedMap<NodeId, Peer> peers, List<String> ownHosts,
-            String from, Function<NetworkEndpoint, Optional<String>> way, List<NodeId> lost) {
+            NetworkDevices devices, Function<NetworkEndpoint, Optional<String>> way,
+            List<NodeId> lost) {
         static Written of(NetworkTable table, Pass pass) {
             Network network = table.network();
             Predicate<NetworkEndpoint> local = pass.local();
@@ -51,9 +54,15 @@ final class KernelNetworks {
             String from = own.stream().filter(host -> !network.encrypted()
                     && pass.interfaces().isOwn(host) && !IpAddress.isLoopback(host))
                     .findFirst().orElse("");
-            return new Written(table, pass.tables().peers(), own, from,
+            NetworkDevices devices = new NetworkDevices(network, from, pass.tables().port(network),
+                    pass.tables().mtu(network));
+            return new Written(table, pass.tables().peers(), own, devices,
                     to -> local.test(to) ? Optional.empty() : pass.tables().way(network, to),
                     pass.tables().lost());
+        }
+
+        Tunnel entries() {
+            return Tunnel.of(table, way);
         }
 
         boolean isCurrent(NetworkTable now, RouteTables tables) {
@@ -89,7 +98,9 @@ final class KernelNetworks {
         }
     }
 
-    KernelNetworks(Firewall firewall, NameService names) {
+    /// `onDamage` receives the name of each part that another program has changed.
+    KernelNetworks(Firewall firewall, NameService names, Consumer<String> onDamage) {
+        this.onDamage = onDamage;
         this.firewall = firewall;
         this.names = names;
     }
@@ -99,16 +110,16 @@ final class KernelNetworks {
         return Interfaces.any(Tunnel::isDevice);
     }
 
-    /// Removes the networks whose bridges are gone, or were created again.
+    /// Removes the networks whose bridges are gone, or were created again. Forgets what was
+    /// written for those that another program has changed.
     void removeGone(Pass pass) throws IOException {
-        if (!pass.devices()) {
+        if (!pass.readsDevices()) {
             return;
         }
         List<NetworkTable> present = pass.networks();
         TreeMap<String, Integer> bridges = new TreeMap<>();
         present.stream().map(table -> table.network().bridge())
                 .forEach(bridge -> bridges.put(bridge, pass.interfaces().index(bridge)));
-        written.keySet().removeIf(device -> pass.interfaces().index(device) == 0);
         if (configured.isEmpty()) {
             // After a restart the rules exist, and containers may ask as soon as a server listens.
             names.publish(present, pass.tables().unreachable());
@@ -121,6 +132,13 @@ final class KernelNetworks {
                 remove(device);
             }
         }
+        for (String device : List.copyOf(written.keySet())) {
+            Optional<String> part = findDamage(device, pass);
+            if (part.isPresent()) {
+                Network network = written.remove(device).table().network();
+                onDamage.accept(part.get() + " of network " + network.name());
+            }
+        }
         // Another daemon of a test lab may have written the rules of a network that is new here.
         if (written.size() < present.size()
                 && pass.tables().self().filter(Peer::tunnel).isEmpty()) {
@@ -128,8 +146,18 @@ final class KernelNetworks {
         }
     }
 
+    /// Returns the part of a network that the pass has read, and that is not as it was written.
+    private Optional<String> findDamage(String device, Pass pass) {
+        Written last = written.get(device);
+        if (!last.devices().changes(pass.interfaces()).isEmpty()) {
+            return Optional.of("the devices");
+        }
+        return pass.listing().filter(there -> !there.tunnels().of(device).equals(last.entries()))
+                .map(_ -> "the neighbours or forwarding entries");
+    }
+
     /// Writes the tunnels that are new or whose entries are known, and stages their rules. The
-    /// others are left to [#repair], as are all of a batch that the kernel refuses.
+    /// others are left to [#repairs], as are all of a batch that the kernel refuses.
     void write(Pass pass) throws IOException {
         Batch batch = new Batch();
         List<Written> batched = new ArrayList<>();
@@ -138,21 +166,20 @@ final class KernelNetworks {
             String device = Tunnel.device(network);
             configured.putIfAbsent(device, pass.interfaces().index(network.bridge()));
             Optional<Written> last = Optional.ofNullable(written.get(device));
-            if (!pass.check() && last.isPresent() && last.get().isCurrent(table, pass.tables())) {
+            if (!pass.isCheck() && last.isPresent() && last.get().isCurrent(table, pass.tables())) {
                 continue;
             }
             written.remove(device);
             Written now = Written.of(table, pass);
-            if (last.isPresent() && last.get().from().equals(now.from())) {
+            if (last.isPresent() && last.get().devices().equals(now.devices())) {
                 List<NetworkEndpoint> changed = now.since(last.get());
                 batch.change(device, Tunnel.of(last.get().table(), changed, last.get().way()),
                         Tunnel.of(table, changed, now.way()));
                 batched.add(now);
-            } else if (pass.devices() && pass.interfaces().index(device) == 0) {
+            } else if (pass.readsDevices() && pass.interfaces().index(device) == 0) {
                 prepareBridge(network);
-                batch.ip().append(
-                        Tunnel.creation(network, now.from(), pass.tables().port(network)));
-                batch.change(device, Tunnel.parse("", ""), Tunnel.of(table, now.way()));
+                batch.ip().append(now.devices().changes(pass.interfaces()));
+                batch.change(device, Tunnel.empty(), now.entries());
                 batched.add(now);
             }
         }
@@ -161,18 +188,36 @@ final class KernelNetworks {
         }
     }
 
-    /// Reads and corrects a tunnel whose entries are not known, and stages its rules.
-    void repair(NetworkTable table, Pass pass) throws IOException {
+    /// Returns an action for each network whose state is not known, which corrects the network and
+    /// stages its rules. The kernel is read once for all, because this pass may have changed it.
+    List<IoAction> repairs(Pass pass) throws IOException {
+        List<NetworkTable> unknown = pass.networks().stream()
+                .filter(table -> !written.containsKey(Tunnel.device(table.network()))).toList();
+        if (unknown.isEmpty()) {
+            return List.of();
+        }
+        TunnelListing tunnels = TunnelListing.read();
+        Interfaces interfaces = Interfaces.read();
+        return unknown.stream().filter(table -> interfaces.index(table.network().bridge()) > 0)
+                .<IoAction>map(table -> () -> repair(table, pass, interfaces, tunnels)).toList();
+    }
+
+    private void repair(NetworkTable table, Pass pass, Interfaces interfaces,
+            TunnelListing tunnels) throws IOException {
         Network network = table.network();
         String device = Tunnel.device(network);
-        if (!written.containsKey(device)) {
-            Written now = Written.of(table, pass);
-            createTunnel(network, now.from(), pass.tables().port(network));
-            Batch batch = new Batch();
-            batch.change(device, read(device), Tunnel.of(table, now.way()));
-            batch.run().orFail("cannot set up the tunnel of network " + network.name());
-            onWritten(now, pass);
+        Written now = Written.of(table, pass);
+        prepareBridge(network);
+        Subprocess.Result made = Command.batch("ip", now.devices().changes(interfaces));
+        // Another daemon of a test lab may have been faster.
+        if (!made.succeeded() && !now.devices().changes(Interfaces.read()).isEmpty()) {
+            made.orFail("cannot connect network " + network.name() + " to other nodes");
         }
+        Tunnel there = now.devices().hasTunnel(interfaces) ? tunnels.of(device) : Tunnel.empty();
+        Batch batch = new Batch();
+        batch.change(device, there, now.entries());
+        batch.run().orFail("cannot set up the tunnel of network " + network.name());
+        onWritten(now, pass);
     }
 
     private void onWritten(Written now, Pass pass) {
@@ -191,16 +236,11 @@ final class KernelNetworks {
         String device = Tunnel.device(network);
         if (written.containsKey(device) && firewall.isCommitted(FirewallRules.chain(device))) {
             Mtu.set(pass.interfaces(), network.bridge(), pass.tables().mtu(network));
-            String loopback = written.get(device).from().contains(":") ? "::1" : "127.0.0.1";
+            boolean overIpv6 = written.get(device).devices().from().contains(":");
+            String loopback = overIpv6 ? "::1" : "127.0.0.1";
             names.serve(network,
                     new InetSocketAddress(loopback, (int) pass.tables().port(network)));
         }
-    }
-
-    private static Tunnel read(String device) throws IOException {
-        return Tunnel.parse(
-                Command.output("ip", "-4", "neigh", "show", "dev", device, "nud", "permanent"),
-                Command.output("bridge", "fdb", "show", "dev", device));
     }
 
     private static void prepareBridge(Network network) throws IOException {
@@ -208,32 +248,9 @@ final class KernelNetworks {
             Command.run("", "modprobe", "br_netfilter");
         }
         // The bridge gets another hardware address, and containers may know the old one.
-        Path announces = Interfaces.setting(network.bridge(), "arp_notify");
-        if (Files.isWritable(announces)) {
-            Files.writeString(announces, "1");
+        if (Files.isWritable(Interfaces.setting(network.bridge(), "arp_notify"))) {
+            Interfaces.enable(network.bridge(), "arp_notify");
         }
-    }
-
-    /// Creates the tunnel, unless it is there as it should be.
-    private static void createTunnel(Network network, String from, long port) throws IOException {
-        prepareBridge(network);
-        if (!isConnected(network, from, port)) {
-            Command.run("", "ip", "link", "del", Tunnel.device(network));
-            Subprocess.Result made =
-                    Command.run(Tunnel.creation(network, from, port), "ip", "-batch", "-");
-            // Another daemon of a test lab may have been faster.
-            if (!made.succeeded() && !isConnected(network, from, port)) {
-                made.orFail("cannot connect network " + network.name() + " to other nodes");
-            }
-        }
-    }
-
-    private static boolean isConnected(Network network, String from, long port)
-            throws IOException {
-        String there = Command.run("", "ip", "-d", "link", "show", "dev", Tunnel.device(network))
-                .output() + " ";
-        return there.contains(" master " + network.bridge() + " ")
-                && there.contains(" learning off ") && Tunnel.sends(there, from, port);
     }
 
     /// Removes a tunnel and the chains of its network. If the chains are in use, by another daemon
@@ -259,8 +276,12 @@ final class KernelNetworks {
         }
         List<String> now = interfaces.onNetworks().stream()
                 .filter(name -> !Tunnel.isDevice(name)).toList();
-        boolean done = Command.batch("bridge", now.stream()
-                .filter(name -> !reflecting.contains(name))
+        List<String> lacking = now.stream()
+                .filter(name -> !interfaces.value(name, "hairpin").equals("on")).toList();
+        if (lacking.stream().anyMatch(reflecting::contains)) {
+            onDamage.accept("the hairpin mode of a container's interface");
+        }
+        boolean done = Command.batch("bridge", lacking.stream()
                 .map(name -> "link set dev " + name + " hairpin on\n")
                 .collect(Collectors.joining())).succeeded();
         reflecting.clear();

@@ -3,24 +3,32 @@ package swarm.net.kernel;
 import java.io.IOException;
 import swarm.runtime.Subprocess;
 
-/// All that a check reads from the kernel.
+/// All that a check reads from the kernel with programs: six, for any number of networks.
 ///
-/// @param routes      the output of `ip -4 -o route show table all`
-/// @param rules       that of `ip -d rule`
-/// @param tunnel      that of [PortTunnel#SHOW]; empty if there is no such device
-/// @param tunnelHosts that of `bridge fdb show` for the same device
-/// @param firewall    the result of `iptables-save`, which may fail for a single table
-record Listing(Interfaces interfaces, String routes, String rules, String tunnel,
-        String tunnelHosts, Subprocess.Result firewall) {
+/// | what we put into the kernel | listed in | compared by |
+/// |---|---|---|
+/// | a network's bridge and tunnel: state, addresses, MTU | `interfaces` | [NetworkDevices] |
+/// | hairpin and MTU of containers' interfaces | `interfaces` | [KernelNetworks], [Mtu] |
+/// | `swarm0` and `swarm1`, with their routes | `interfaces`, `routes` | [KernelNode] |
+/// | neighbours and forwarding entries | `tunnels` | [Tunnel] |
+/// | routes to subnets, and their copies | `routes` | [HostRouting] |
+/// | routing rules | `rules` | [PolicyRouting] |
+/// | chains and jumps | `firewall` | [Firewall] |
+/// | settings of interfaces | `/proc/sys` | [Interfaces#enable] |
+///
+/// @param routes   the output of [#readRoutes]
+/// @param rules    that of `ip -d rule`
+/// @param firewall the result of `iptables-save`, which may fail for a single table
+record Listing(TunnelListing tunnels, Interfaces interfaces, String routes, String rules,
+        Subprocess.Result firewall) {
+    /// Reads the tunnels before the interfaces. Otherwise a bridge that the engine removes between
+    /// the two would seem to have lost its entries.
     static Listing read() throws IOException {
-        Interfaces interfaces = Interfaces.read();
-        boolean hasTunnel = interfaces.index(PortTunnel.DEVICE) > 0;
-        return new Listing(interfaces,
-                Command.output("ip", "-4", "-o", "route", "show", "table", "all"),
-                Command.output("ip", "-d", "rule"),
-                hasTunnel ? Command.batch("ip", PortTunnel.SHOW).output() : "",
-                hasTunnel ? Command.run("", "bridge", "fdb", "show", "dev", PortTunnel.DEVICE)
-                        .output() : "",
-                Command.run("", "iptables-save"));
+        return new Listing(TunnelListing.read(), Interfaces.read(), readRoutes(),
+                Command.output("ip", "-d", "rule"), Command.run("", "iptables-save"));
+    }
+
+    static String readRoutes() throws IOException {
+        return Command.output("ip", "-4", "-o", "route", "show", "table", "all");
     }
 }

@@ -15,11 +15,11 @@ final class Mtu {
 
     private Mtu() { }
 
-    /// Sets the MTU of the interfaces in a bridge. Both ends of a container's link are changed,
+    /// Sets the MTU of the containers' interfaces in a bridge. Both ends of a link are changed,
     /// that on the host last, because it shows that the work is done.
     static void set(Interfaces interfaces, String bridge, long mtu) throws IOException {
         List<String> others = interfaces.in(bridge).stream()
-                .filter(name -> Long.parseLong(interfaces.value(name, "mtu")) != mtu).toList();
+                .filter(name -> !Tunnel.isDevice(name) && !interfaces.hasMtu(name, mtu)).toList();
         if (others.isEmpty()) {
             return;
         }
@@ -30,12 +30,12 @@ final class Mtu {
         StringBuilder commands = new StringBuilder();
         for (String name : others) {
             Matcher peer = PEER.matcher(interfaces.link(name));
-            if (Tunnel.isDevice(name) || peer.find() && processes.containsKey(peer.group(2))
+            if (peer.find() && processes.containsKey(peer.group(2))
                     && setInside(processes.get(peer.group(2)), peer.group(1), mtu)) {
                 commands.append("link set " + name + " mtu " + mtu + "\n");
             }
         }
-        Command.batch("ip", commands + "link set " + bridge + " mtu " + mtu + "\n");
+        Command.batch("ip", commands.toString());
     }
 
     /// Returns false if the container has ended meanwhile.

@@ -40,8 +40,8 @@ public final class Overlay implements AutoCloseable {
     /// The number of requests to apply the state, and of those that are done.
     private long requested;
     private long applied;
-    /// Whether the interfaces may have changed since the thread has last begun to apply.
-    private boolean look;
+    /// `DEVICES` if the interfaces may have changed since the thread has last begun to apply.
+    private Pass.Mode least = Pass.Mode.TASKS;
 
     /// The failure of the last attempt; its cause is empty if it succeeded.
     private Problem problem = Netfilter.NONE;
@@ -112,7 +112,7 @@ public final class Overlay implements AutoCloseable {
 
     /// Has the interfaces read again when the state is applied next.
     public synchronized void onEngineChange() {
-        look = true;
+        least = Pass.Mode.DEVICES;
     }
 
     private void apply() {
@@ -196,12 +196,12 @@ public final class Overlay implements AutoCloseable {
         return problem.cause();
     }
 
-    private record Work(long request, RouteTables tables, boolean look, Runnable afterwards) { }
+    private record Work(long request, RouteTables tables, Pass.Mode least, Runnable afterwards) { }
 
     private void run() {
         try {
             for (Optional<Work> work = next(); work.isPresent(); work = next()) {
-                Problem failure = applyToKernel(work.get().tables(), work.get().look());
+                Problem failure = applyToKernel(work.get().tables(), work.get().least());
                 work.get().afterwards().run();
                 finish(work.get().request(), failure);
             }
@@ -210,9 +210,9 @@ public final class Overlay implements AutoCloseable {
         }
     }
 
-    private Problem applyToKernel(RouteTables wanted, boolean anew) {
+    private Problem applyToKernel(RouteTables wanted, Pass.Mode mode) {
         if (usable()) {
-            return kernel.apply(wanted, anew);
+            return kernel.apply(wanted, mode);
         }
         return wanted.networks().isEmpty() ? Netfilter.NONE : missing.orElseThrow();
     }
@@ -226,9 +226,10 @@ public final class Overlay implements AutoCloseable {
                 break;
             }
         }
-        Work work = new Work(requested, tables.orElseThrow(), look || applied == requested,
+        boolean isRetry = applied == requested;
+        Work work = new Work(requested, tables.orElseThrow(), isRetry ? Pass.Mode.DEVICES : least,
                 afterwards);
-        look = false;
+        least = Pass.Mode.TASKS;
         return closed ? Optional.empty() : Optional.of(work);
     }
 

@@ -9,13 +9,25 @@ import swarm.core.routes.RouteTables;
 
 /// The input of one pass of [Kernel] over its parts.
 ///
-/// @param devices true if devices may have to change. Otherwise only tasks have changed since a
-///                pass that succeeded, and `interfaces` lacks the devices which that has created
 /// @param listing what the kernel had at the start of a check; empty in other passes
-record Pass(RouteTables tables, Interfaces interfaces, boolean devices, Optional<Listing> listing) {
-    /// Whether the kernel is compared even where the tables have not changed.
-    boolean check() {
-        return listing.isPresent();
+record Pass(RouteTables tables, Mode mode, Interfaces interfaces, Optional<Listing> listing) {
+    /// How much a pass reads from the kernel. For the rest it relies on what was written before.
+    enum Mode {
+        /// Nothing, because only tasks have changed since a pass that succeeded. `interfaces` are
+        /// those of that pass, and lack the devices which it has created.
+        TASKS,
+        /// The interfaces, because devices may have to change.
+        DEVICES,
+        /// All of a [Listing], also where the tables have not changed.
+        CHECK
+    }
+
+    boolean readsDevices() {
+        return mode != Mode.TASKS;
+    }
+
+    boolean isCheck() {
+        return mode == Mode.CHECK;
     }
 
     /// Returns the networks whose bridges the engine has created.

@@ -15,12 +15,18 @@ final class PolicyRouting implements AutoCloseable {
     /// Stands for any client in a look-up of a route. (RFC 5737)
     private static final String CLIENT = "203.0.113.1";
 
+    private final Runnable onDamage;
     /// Empty if the kernel has not been compared yet. Guarded by this, as the monitor is.
     private Optional<List<RoutingRules.Rule>> wanted = Optional.empty();
     /// Runs while any rule is wanted.
     private Optional<Process> monitor = Optional.empty();
     /// As of the last comparison, a rule of others that comes before ours.
     private Optional<String> inFront = Optional.empty();
+
+    /// `onDamage` is called when rules have to be written again.
+    PolicyRouting(Runnable onDamage) {
+        this.onDamage = onDamage;
+    }
 
     /// Writes the rules if they have changed, or if a check has `listed` others.
     synchronized void apply(List<RoutingRules.Rule> rules, Optional<String> listed)
@@ -46,9 +52,14 @@ final class PolicyRouting implements AutoCloseable {
 
     /// Reads the rules itself, because the monitor's thread may have changed them since a listing.
     private void write(List<RoutingRules.Rule> rules) throws IOException {
+        boolean wereWritten = wanted.equals(Optional.of(rules));
         wanted = Optional.empty();
         RoutingRules there = new RoutingRules(Command.output("ip", "-d", "rule"));
-        Command.batch("ip", there.changes(rules)).orFail("cannot write the routing rules");
+        String changes = there.changes(rules);
+        if (wereWritten && !changes.isEmpty()) {
+            onDamage.run();
+        }
+        Command.batch("ip", changes).orFail("cannot write the routing rules");
         inFront = there.inFront();
         wanted = Optional.of(rules);
     }

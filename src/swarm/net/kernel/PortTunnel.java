@@ -2,7 +2,6 @@ package swarm.net.kernel;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Network;
 import swarm.core.model.Peer;
@@ -11,13 +10,20 @@ import swarm.core.routes.RouteTables;
 
 /// The tunnel for published ports: one routed vxlan device with the id 0, which no network can
 /// have. Each other node has a neighbour entry, and a routing table for the replies to it.
+///
+/// swarm-net(7) has "The way of a packet". For that packet from node 1, node 2 has:
+///
+/// | what | example | purpose |
+/// |---|---|---|
+/// | an address | `240.0.32.0/8`, which is `calledBy(0)` | routes all nodes into the device |
+/// | a local route | `240.0.32.0/20` | accepts 240.0.32.1, and the address of each other caller |
+/// | a neighbour | `240.0.16.2`, at the host of node 1 | is node 1, as node 2 calls it |
+/// | a routing rule | `fwmark 0x53001001` | selects the table for replies to node 1 |
+/// | that table | `default via 240.0.16.2` | sends them back through the tunnel |
 record PortTunnel(RouteTables tables, Peer self) {
     static final String DEVICE = "swarm0";
     /// The marks of connections that came through the tunnel. The last 12 bits are the caller.
     static final String MARKS = "0x53001000/0xfffff000";
-    /// The commands for `ip` that show the routes and neighbours of the device.
-    static final String SHOW = "route show table all dev " + DEVICE + "\nneigh show dev " + DEVICE
-            + " nud permanent\n";
 
     private static final long FIRST_MARK = 0x53001000L;
 
@@ -33,23 +39,27 @@ record PortTunnel(RouteTables tables, Peer self) {
                 + "dstport " + tables.port() + (from.isEmpty() ? "" : " local " + from) + "\n";
     }
 
-    /// Whether a line of `ip -d -o link` shows the device as [#creation] makes it.
-    boolean isCreated(String link, String from) {
-        return link.contains(" " + mac(self) + " ") && Tunnel.sends(link, from, tables.port());
+    /// Returns the commands for `ip` that make the device as it should be; empty if it is.
+    String deviceChanges(Interfaces there, String from) {
+        String link = there.link(DEVICE);
+        if (link.contains(" " + mac(self) + " ") && Tunnel.sends(link, from, tables.port())) {
+            return isActive(there) ? "" : activation();
+        }
+        return (link.isEmpty() ? "" : "link del " + DEVICE + "\n") + creation(from) + activation();
     }
 
     /// Returns the commands for `ip` that set the device up.
     String activation() {
-        return "link set " + DEVICE + " mtu " + mtu() + " up\n"
+        return "link set " + DEVICE + " mtu " + mtu() + " nomaster up\n"
                 + "address replace " + self.calledBy(0) + "/" + Peer.PAIRS.bits() + " dev "
                 + DEVICE + "\n";
     }
 
     /// Whether the device is as [#activation] leaves it.
-    boolean isActive(Interfaces interfaces) {
-        String link = interfaces.link(DEVICE);
-        return link.contains(",UP") && link.contains(" mtu " + mtu() + " ")
-                && interfaces.isOwn(self.calledBy(0));
+    private boolean isActive(Interfaces interfaces) {
+        return interfaces.isUp(DEVICE) && interfaces.hasMtu(DEVICE, mtu())
+                && interfaces.value(DEVICE, "master").isEmpty()
+                && interfaces.hasAddress(DEVICE, self.calledBy(0));
     }
 
     /// With links of the usual size, larger datagrams pass too: the tunnel's packets are split, and
@@ -60,7 +70,7 @@ record PortTunnel(RouteTables tables, Peer self) {
     }
 
     Tunnel entries() {
-        Tunnel tunnel = new Tunnel(new TreeMap<>(), new TreeMap<>());
+        Tunnel tunnel = Tunnel.empty();
         for (Peer peer : tables.tunnelPeers()) {
             tunnel.neighbours().put(peer.calledBy(self.number()), mac(peer));
             tunnel.hosts().put(mac(peer), peer.wayFrom(self));
@@ -73,7 +83,7 @@ record PortTunnel(RouteTables tables, Peer self) {
     }
 
     /// Returns the routing rules. Packets from the tunnel and packets without our mark skip those
-    /// for the other nodes.
+    /// for the other nodes, which are step 1: they go to step 2, which does nothing.
     static List<RoutingRules.Rule> rules(RouteTables tables) {
         List<RoutingRules.Rule> rules = new ArrayList<>(List.of(
                 new RoutingRules.Rule(2, "from all nop"),
@@ -96,20 +106,22 @@ record PortTunnel(RouteTables tables, Peer self) {
     }
 
     /// Returns the commands for `ip` that change the routes to the `wanted` ones. `shown` is the
-    /// output of `ip route` for the device.
+    /// output of [Listing#readRoutes].
     static String routingChanges(String shown, List<String> wanted) {
         TreeSet<String> there = new TreeSet<>();
-        for (String line : shown.lines().toList()) {
+        String device = " dev " + DEVICE;
+        for (String line : shown.lines().filter(its -> its.contains(device + " ")).toList()) {
             if (line.matches("(default via|local [0-9.]+/20) .*")) {
-                there.add("route " + line.replaceFirst("( table \\w+).*", "$1") + " dev " + DEVICE);
+                String route = line.replace(device, "").replaceFirst("( table \\w+).*", "$1");
+                there.add("route " + route + device);
             }
         }
         StringBuilder commands = new StringBuilder();
         TreeSet<String> gone = new TreeSet<>(there);
         wanted.forEach(gone::remove);
         gone.forEach(entry -> commands.append(entry.replaceFirst(" ", " del ")).append('\n'));
-        wanted.stream().filter(entry -> !there.contains(entry))
-                .forEach(entry -> commands.append(entry.replaceFirst(" ", " add ")).append('\n'));
+        wanted.stream().filter(entry -> !there.contains(entry)).forEach(entry ->
+                commands.append(entry.replaceFirst(" ", " replace ")).append('\n'));
         return commands.toString();
     }
 }

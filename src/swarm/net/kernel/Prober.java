@@ -89,8 +89,9 @@ public final class Prober {
     }
 
     private void readArp(List<Peer> peers) throws IOException {
-        Tunnel reachable = Tunnel.parse(peers.isEmpty() ? "" : Command.output("ip", "-4", "neigh",
-                "show", "dev", PortTunnel.DEVICE, "nud", "reachable"), "");
+        Tunnel reachable = new TunnelListing(peers.isEmpty() ? ""
+                : Command.output("ip", "-4", "neigh", "show", "nud", "reachable"))
+                .of(PortTunnel.DEVICE);
         peers.stream().filter(peer -> reachable.neighbours().containsKey(peer.calledBy(0)))
                 .forEach(peer -> filtered.add(peer.node()));
     }

@@ -89,6 +89,18 @@ final class Ruleset {
         return chains.isEmpty();
     }
 
+    /// Whether these rules have all chains and jumps of others. The matches of jumps are ignored,
+    /// because iptables cannot list them beside rules of `nft`.
+    boolean contains(Ruleset other) {
+        if (other == this) {
+            return true;
+        }
+        boolean hasJumps = other.jumps.stream().allMatch(wanted -> jumps.stream().anyMatch(
+                jump -> jump.from().equals(wanted.from()) && jump.to().equals(wanted.to())));
+        return hasJumps && other.without(this).chains.entrySet().stream()
+                .allMatch(chain -> has(chain.getKey(), chain.getValue()));
+    }
+
     /// Returns the rules of several owners as one set.
     static Ruleset union(Collection<Ruleset> parts) {
         Ruleset all = new Ruleset();

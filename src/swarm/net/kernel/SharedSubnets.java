@@ -63,19 +63,22 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
                 || Subnet.parse(destination).filter(network.subnet()::overlaps).isPresent();
     }
 
-    /// Writes the routing table. A strict check of source addresses has to use it too.
-    void write() throws IOException {
+    /// Writes the routing table. A strict check of source addresses has to use it too. Returns
+    /// whether the kernel lacked either.
+    boolean write() throws IOException {
         StringBuilder commands = new StringBuilder();
         outdated.forEach(to -> commands.append("route del " + to + " table " + MARK + "\n"));
         routes.forEach((to, hop) -> commands.append("route replace " + to + " table " + MARK
                 + " proto kernel " + hop + (hop.startsWith("via ") ? " onlink\n" : "\n")));
         Command.batch("ip", written ? "" : commands.toString())
                 .orFail("cannot copy the routes of this machine");
+        boolean lacked = !written;
         for (String device : devices()) {
             if (isStrict("all") || isStrict(device)) {
-                Files.writeString(Interfaces.setting(device, "src_valid_mark"), "1");
+                lacked |= Interfaces.enable(device, "src_valid_mark");
             }
         }
+        return lacked;
     }
 
     private static boolean isStrict(String device) throws IOException {

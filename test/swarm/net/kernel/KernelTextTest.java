@@ -29,25 +29,36 @@ final class KernelTextTest {
                 neigh replace 10.0.1.12 dev vx4097 lladdr 02:42:0a:00:01:0c nud permanent
                 neigh replace 10.0.1.13 dev vx4097 lladdr 02:42:0a:00:01:0d nud permanent
                 neigh replace 10.0.1.2 dev vx4097 lladdr 02:42:0a:00:01:01 nud permanent
-                """, tunnel.neighbourChanges(Tunnel.parse("", ""), "vx4097"));
+                """, tunnel.neighbourChanges(Tunnel.empty(), "vx4097"));
         assertEquals("""
                 fdb replace 02:42:0a:00:01:0c dev vx4097 self dst 10.77.0.2
                 fdb replace 02:42:0a:00:01:0d dev vx4097 self dst 10.77.0.3
                 fdb replace 02:42:0a:00:01:0c dev vx4097 master static
                 fdb replace 02:42:0a:00:01:0d dev vx4097 master static
-                """, tunnel.hostChanges(Tunnel.parse("", ""), "vx4097"));
+                """, tunnel.hostChanges(Tunnel.empty(), "vx4097"));
+    }
+
+    @Test void anotherSpellingOfAnIpv6HostIsNoDifference() {
+        Tunnel there = new TunnelListing("""
+                02:42:0a:00:01:0c dev vx4097 dst fd00::2 self permanent
+                """).of("vx4097");
+        assertEquals(there.hosts(), Tunnel.of(table, to -> Tables.way(to)
+                .filter("10.77.0.2"::equals).map(_ -> "FD00:0:0:0:0:0:0:2")).hosts());
     }
 
     @Test void onlyDifferencesToWhatTheKernelHasAreWritten() {
-        Tunnel there = Tunnel.parse("""
-                10.0.1.12 lladdr 02:42:0a:00:01:0c PERMANENT
-                10.0.1.13 lladdr 02:42:0a:00:01:0d PERMANENT
-                10.0.1.2 lladdr 02:42:0a:00:01:01 PERMANENT
-                """, """
-                1e:3d:ff:e7:59:05 vlan 1 master br-vx4097 permanent
-                02:42:0a:00:01:0c dst 10.77.0.2 self permanent
-                02:42:0a:00:01:0d dst 10.77.0.3 self permanent
-                """);
+        Tunnel there = new TunnelListing("""
+                10.0.1.12 dev vx4097 lladdr 02:42:0a:00:01:0c PERMANENT
+                10.0.1.13 dev vx4097 lladdr 02:42:0a:00:01:0d PERMANENT
+                10.0.1.2 dev vx4097 lladdr 02:42:0a:00:01:01 PERMANENT
+                10.0.2.2 dev vx4098 lladdr 02:42:0a:00:02:01 PERMANENT
+                1e:3d:ff:e7:59:05 dev vx4097 master br-vx4097 permanent
+                02:42:0a:00:01:0c dev vx4097 master br-vx4097 static
+                02:42:0a:00:01:0d dev vx4097 master br-vx4097 static
+                02:42:0a:00:01:0e dev vx4097 vlan 1 master br-vx4097 static
+                02:42:0a:00:01:0c dev vx4097 dst 10.77.0.2 self permanent
+                02:42:0a:00:01:0d dev vx4097 dst 10.77.0.3 self permanent
+                """).of("vx4097");
         Tunnel same = Tunnel.of(table, Tables::way);
         assertEquals("", same.neighbourChanges(there, "vx4097"));
         assertEquals("", same.hostChanges(there, "vx4097"));
