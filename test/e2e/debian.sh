@@ -1,5 +1,5 @@
 #!/bin/sh
-# Hosts with Debian 13 and systemd, without a virtual machine.
+# Hosts with Debian 13, systemd and udev, without a virtual machine.
 #
 #     debian.sh fetch                   make the tree in ~/.cache/swarm/debian-13, unless it is there
 #     debian.sh fetched                 succeed if it is there
@@ -18,6 +18,7 @@ set -eu
 tree=${XDG_CACHE_HOME:-${HOME:-}/.cache}/swarm/debian-13
 readme='docker.io docker-cli iproute2 iptables make openjdk-25-jdk-headless'
 others='ufw firewalld nftables wireguard-tools wireguard-go podman curl openssh-server sudo busybox'
+others="$others systemd-resolved network-manager dhcpcd"
 self=$(readlink -f "$0")
 
 fail() { echo "debian.sh: $*" >&2; exit 1; }
@@ -28,7 +29,7 @@ fetch() {
     [ -n "$mirror" ] || fail "apt knows no Debian mirror; run apt-get update on a Debian host"
     command -v debootstrap >/dev/null || fail "there is no debootstrap; install that package"
     rm -rf "$tree.new"
-    debootstrap --variant=minbase --include=systemd-sysv,dbus,procps,ca-certificates \
+    debootstrap --variant=minbase --include=systemd-sysv,udev,linux-sysctl-defaults,dbus,procps,ca-certificates \
         trixie "$tree.new" "$mirror" >/dev/null
     chroot "$tree.new" apt-get -qq update
     chroot "$tree.new" apt-get -qq install --download-only $readme
@@ -36,6 +37,24 @@ fetch() {
     truncate --size 0 "$tree.new/etc/machine-id" "$tree.new/etc/resolv.conf"
     echo "$readme $others" > "$tree.new/packages"
     rm -rf "$tree" && mv "$tree.new" "$tree"
+}
+
+# Lets udev act on the host's own links, and on no other device. It starts only if /sys itself can
+# be written, and only then do the network managers wait for it.
+confine_udev() {
+    mount -t sysfs sysfs sys
+    for part in sys/*; do mount --bind "$part" "$part"; done
+    mount --bind sys/devices/virtual/net sys/devices/virtual/net
+    for part in sys/*; do mount -o remount,bind,ro "$part"; done
+    for rules in usr/lib/udev/rules.d/*; do
+        case $rules in
+        *-net-* | *-nm-*) ;;
+        *) sed -n '/SUBSYSTEM=="net"/p' "$rules" > "etc/udev/rules.d/${rules##*/}" ;;
+        esac
+    done
+    mkdir -p etc/systemd/system/systemd-udev-trigger.service.d
+    printf '%s\n' '[Service]' ExecStart= 'ExecStart=udevadm trigger -c add -s net' \
+        > etc/systemd/system/systemd-udev-trigger.service.d/links.conf
 }
 
 # Mounts the host's root in the current directory and continues there as systemd.
@@ -60,7 +79,7 @@ boot() {
     mount --bind proc/sys proc/sys
     mount --bind proc/sys/net proc/sys/net
     mount -o remount,bind,ro proc/sys
-    mount -t sysfs -o ro sysfs sys
+    confine_udev
     mount -t cgroup2 cgroup sys/fs/cgroup
     for unit in systemd-binfmt.service getty.target console-getty.service; do
         ln -sf /dev/null etc/systemd/system/$unit
