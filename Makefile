@@ -67,7 +67,7 @@ SIMULATOR = $(QUICK) -XX:+UseCompactObjectHeaders -XX:InitialRAMPercentage=10 -X
 COMPUTING := ^sim\.|^explore\.|CostSlow
 APART  := sh test/run/world.sh
 
-.PHONY: all help lab lab-help lab-down test accept e2e simulations soak sessions sim explore crashes fuzz chaos compare agents leaks mutants bench tidy man examples install uninstall bundle clean
+.PHONY: all help lab lab-help lab-down test accept e2e simulations soak sessions sim explore crashes fuzz chaos compare agents leaks mutants bench tidy man examples vm install uninstall bundle clean
 .DELETE_ON_ERROR:
 
 ## Build and try
@@ -126,7 +126,7 @@ accept:                   ## show which recordings in test/golden have changed; 
 	done; true
 
 # Runs that are given the same folder as QUEUE share the classes. A KIND with a target below is that.
-CAMPAIGN := $(filter crashes chaos agents leaks sessions examples,$(KIND))
+CAMPAIGN := $(filter crashes chaos agents leaks sessions examples vm,$(KIND))
 e2e: $(or $(CAMPAIGN),build/tests.stamp $(CACHES)) ## run the long tests on real daemons, or some: make e2e ONLY=Roles
 ifeq ($(CAMPAIGN),)
 	$(if $(filter-out quick long soak,$(KIND)),$(error there is no KIND=$(KIND); `make help` lists them))
@@ -158,6 +158,11 @@ sessions: build/tests.stamp
 examples: build/tests.stamp $(CACHES)
 	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LabSoak \
 		e2e.examples.ManualSoak e2e.examples.LessonsSoak
+
+#  KIND=vm        play the README on two emulated hosts with Debian's kernel; run it alone
+vm: build/tests.stamp
+	@sh test/e2e/vm.sh fetch
+	@$(APART) $(BRIEF) e2e.install.VmCampaign
 
 simulations: build/tests.stamp ## run the long tests that only compute: seeds, searches, costs of large sites
 	@$(SIMULATOR) run.Run long '$(COMPUTING)'

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Needs root and is meant for the isolated namespaces of `test/run/world.sh`, where the names are
 /// free. `close` removes all of it.
 public final class TestNetwork implements AutoCloseable {
-    private static final String BRIDGE = "swnet";
+    public static final String BRIDGE = "swnet";
     private static final String NAT = "swnat";
 
     private final List<String> hosts = new ArrayList<>();

@@ -1,0 +1,149 @@
+package e2e.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TempDirectory;
+import e2e.TestNetwork;
+import e2e.examples.ReadmeReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `make e2e KIND=vm`: the README, a loss of power, and the guide's recipe for WireGuard, on two
+/// emulated hosts with Debian's kernel (`vm.sh`). What the pages say of node3 is left out.
+public final class VmCampaign {
+    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final List<Integer> NODES = List.of(1, 2);
+    private static final List<String> ADDRESSES = List.of("10.77.0.1", "10.77.0.2");
+    /// Emulation is ten times slower, or more.
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration POLL = Duration.ofSeconds(5);
+    private static final String INIT = " init --dispatcher-heartbeat 30s ";
+
+    private final Path dir;
+    private final ReadmeReader.Hosts hosts = (host, script) -> run(host + 1, script);
+    private final ExampleStack stack = new ExampleStack(hosts, ADDRESSES, List.of(), PATIENCE);
+
+    private VmCampaign(Path dir) {
+        this.dir = dir;
+    }
+
+    public static void main(String[] args) throws IOException {
+        VmCampaign campaign = new VmCampaign(TempDirectory.make("swv"));
+        try (TestNetwork net = TestNetwork.of(0)) {
+            net.connectSelf();
+            campaign.playReadme();
+            campaign.losePowerAfterAWrite();
+            campaign.encryptWithWireGuard();
+        } catch (AssertionError failed) {
+            for (int node : NODES) {
+                System.out.println(campaign.run(node, "journalctl -n 60; swarm status").out());
+            }
+            throw failed;
+        } finally {
+            campaign.cutPower();
+            TempDirectory.remove(campaign.dir);
+        }
+    }
+
+    private void playReadme() throws IOException {
+        script("disk", System.getProperty("swarm.jar"), ROOT + "/examples/stack.yml").ok();
+        boot();
+        onBoth("docker import busybox.tar busybox; java -jar swarm.jar install");
+        new ReadmeReader(ADDRESSES.getFirst(), hosts).type(ReadmeReader.session("Three hosts")
+                .replaceAll(".*node3.*\n", "").replace(" init ", INIT));
+        awaitStack(3, "after the README");
+    }
+
+    private void losePowerAfterAWrite() throws IOException {
+        run(1, "swarm service scale -d demo_web=3").ok();
+        cutPower();
+        boot();
+        awaitStack(4, "after the loss of power, with the last write");
+    }
+
+    private void encryptWithWireGuard() throws IOException {
+        run(2, "swarm leave --force").ok();
+        run(1, "swarm leave --force").ok();
+        String token = "";
+        for (Recipe.Command command : Recipe.of("ENCRYPT TRAFFIC WITH WIREGUARD").commands()) {
+            String text = command.text().replace("1 2 3", "1 2").replace(" init ", INIT)
+                    .replace("TOKEN", token).replace("192.168.1.10", ADDRESSES.getFirst());
+            for (int node : command.hosts().stream().filter(NODES::contains).toList()) {
+                if (command.onlyReads()) {
+                    await(node, text);
+                } else if (text.contains("join-token")) {
+                    token = run(node, text).ok().text();
+                } else {
+                    run(node, text).ok();
+                }
+            }
+        }
+        assertTrue(run(1, "ip link show type wireguard").out().contains("wg0"));
+        onBoth("iptables -t mangle -N CLEAR; iptables -t mangle -A CLEAR; "
+                + "count='iptables -t mangle -A POSTROUTING -o eth0 -d 10.77.0.0/30 -j CLEAR'; "
+                + "$count -p tcp -m multiport ! --ports 22,2377; $count -p udp ! --dport 51820");
+        run(1, "swarm stack deploy -c stack.yml demo").ok();
+        awaitStack(3, "over WireGuard");
+        onBoth("iptables -t mangle -vS CLEAR | tee /dev/stderr | grep -e '-c 0 0'");
+        cutPower();
+        boot();
+        awaitStack(3, "over WireGuard after a boot");
+    }
+
+    /// Nothing on these hosts changes the daemon's devices, so a repair would be a false alarm.
+    private void awaitStack(int tasks, String when) throws IOException {
+        stack.awaitEveryPair(tasks);
+        for (int node : NODES) {
+            await(node, "swarm status --check");
+            assertEquals("", run(node, "journalctl -b -u swarm | grep '; repairing'").out());
+        }
+        System.out.println(LocalTime.now().withNano(0) + " every pair of tasks answers " + when);
+    }
+
+    private void boot() throws IOException {
+        for (int node : NODES) {
+            script("start", "" + node, TestNetwork.BRIDGE).ok();
+        }
+        for (int node : NODES) {
+            await(node, "systemctl is-active docker");
+        }
+    }
+
+    private void cutPower() throws IOException {
+        for (int node : NODES) {
+            script("kill", "" + node).ok();
+        }
+    }
+
+    private void await(int node, String command) throws IOException {
+        Lab.await("node" + node + "$ " + command, PATIENCE, () -> {
+            boolean succeeds = run(node, command).status() == 0;
+            Lab.pause(succeeds ? Duration.ZERO : POLL);
+            return succeeds;
+        });
+    }
+
+    private void onBoth(String command) throws IOException {
+        for (int node : NODES) {
+            run(node, command).ok();
+        }
+    }
+
+    private CommandResult run(int node, String command) throws IOException {
+        return script("run", "" + node, "set -e\n" + command);
+    }
+
+    private CommandResult script(String verb, String... arguments) throws IOException {
+        List<String> command =
+                new ArrayList<>(List.of("sh", ROOT + "/test/e2e/vm.sh", verb, dir.toString()));
+        command.addAll(List.of(arguments));
+        return CommandResult.run(command.toArray(String[]::new));
+    }
+}
