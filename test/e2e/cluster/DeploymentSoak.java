@@ -132,7 +132,6 @@ class DeploymentSoak {
         assertEquals("1 1", versions("shop_web"));
     }
 
-    /// The first leader answers without a deployment, and the command outlasts its loss.
     @Test void waitOnAFollowerOutlastsALeaderOfTheLastRelease()
             throws IOException, InterruptedException, ExecutionException {
         try (TestCluster cluster = TestCluster.of(3, ReleasedJar.of(ReleasedJar.LAST))) {

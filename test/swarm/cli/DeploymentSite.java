@@ -29,8 +29,6 @@ final class DeploymentSite {
     final MemorySwarm swarm = new MemorySwarm("id", "a", "b");
     final LeaderFixture leader = swarm.leader;
     final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
-    /// Whether the leader answers as 0.9.0 does, without deployments.
-    boolean isOldLeader;
     /// Runs before each request.
     Runnable beforeRequest = () -> { };
     /// The running containers, and the images of those that have exited with 0.
@@ -47,9 +45,7 @@ final class DeploymentSite {
         world.daemon = Optional.of((method, target, body, headers) -> {
             catchUp();
             beforeRequest.run();
-            String path = target.replace("/v1.41", "");
-            return swarm.ask(method, isOldLeader ? path.replace("?deployment=1", "") : path, body,
-                    headers);
+            return swarm.ask(method, target.replace("/v1.41", ""), body, headers);
         });
     }
 

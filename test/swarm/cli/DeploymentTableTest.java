@@ -114,14 +114,6 @@ class DeploymentTableTest {
         assertTrue(row.status != 0 || site.world.now().equals(before), "it has waited again");
     }
 
-    @ParameterizedTest
-    @MethodSource("rows")
-    void statusIsRightUnderALeaderOfTheLastRelease(Row row) {
-        site.isOldLeader = true;
-        deploy(row);
-        check(row);
-    }
-
     private void deploy(Row row) {
         site.create(row.steps.getFirst());
         for (String step : row.steps.subList(1, row.steps.size())) {

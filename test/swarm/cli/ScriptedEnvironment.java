@@ -113,8 +113,7 @@ final class ScriptedEnvironment implements Environment {
             return daemon.get().ask(method, target, body, given);
         }
         String ask = method + " " + decoded(new Request(method, target, given).target()
-                .substring("/v1.41".length())).replace("/info?swarmOnly=1", "/info")
-                .replace("?deployment=1", "");
+                .substring("/v1.41".length())).replace("/info?swarmOnly=1", "/info");
         events.add(ask);
         if (!method.equals("GET")) {
             sent.add(ask);

@@ -245,7 +245,8 @@ class StatusTest extends StatusFixture {
         have(1, 0);
         fail(serve("app", "Replicated", 2, 1, 1), "failed", "task: non-zero exit (1)", 1);
         services.set(0, services.getFirst().asObj().with("UpdateStatus",
-                Json.obj().with("State", "paused").with("Message", "update paused")));
+                Json.obj().with("State", "paused").with("Message", "update paused"))
+                .with("Deployment", Json.obj().with("Stage", "paused")));
         script("", "");
         assertTrue(shown().contains("1 problem ! app: update paused. 1 of 2 tasks run. app.1 on "
                 + "node1 failed: task: non-zero exit (1) Run `swarm service rollback"),

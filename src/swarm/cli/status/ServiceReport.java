@@ -94,10 +94,9 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
         return Optional.empty();
     }
 
-    /// A leader of 0.9.0 sends no deployment, so each of its pauses counts.
     private boolean isPaused() {
-        return service.deployment().map(found -> found.stage() == Deployment.Stage.PAUSED)
-                .orElse(service.updateStatus().filter(UpdateStatus::isPaused).isPresent());
+        return service.deployment().filter(found -> found.stage() == Deployment.Stage.PAUSED)
+                .isPresent();
     }
 
     private Optional<TaskError> failureOfUpdate() {

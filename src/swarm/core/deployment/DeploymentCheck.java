@@ -118,8 +118,8 @@ public final class DeploymentCheck {
         return service.isRolledBackAutomatically();
     }
 
-    /// Returns the task that has paused the update, or led to its rollback. While a manager runs
-    /// 0.9.0 that task is not stored, and is taken from the history.
+    /// Returns the task that has paused the update, or led to its rollback. A status that was
+    /// stored before 0.10.0 lacks that task, which is then taken from the history.
     private Optional<TaskError> failureOfUpdate() {
         return service.updateStatus().flatMap(UpdateStatus::failure)
                 .map(failure -> new TaskError(failure.slot(),

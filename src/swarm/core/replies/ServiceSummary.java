@@ -21,7 +21,7 @@ import swarm.json.WriteEmpty;
 /// - `tasks`: the wanted tasks that wait for data or have left it, and the latest other error of a
 ///   task that should run and of one that should not.
 /// - `waits`: why slots do not serve, unless `tasks` has that as a wait for data.
-/// - `deployment`: set if the update has paused or was rolled back, but not by a leader of 0.9.0.
+/// - `deployment`: set if the update has paused or was rolled back.
 public record ServiceSummary(@JsonName("ID") String id, Spec spec,
         Optional<UpdateStatus> updateStatus, Optional<Service.JobStatus> jobStatus,
         Counts serviceStatus, @WriteEmpty SortedMap<String, Long> tasksByNode,
