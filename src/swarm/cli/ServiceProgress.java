@@ -88,7 +88,7 @@ final class ServiceProgress {
         }
         deployment.failure().ifPresent(failure -> {
             show(failure.heading(), failure.text());
-            if (failure.task().status().state() == TaskState.FAILED) {
+            if (failure.task().status().state() == TaskState.FAILED && failure.task().hasRun()) {
                 show("its output", reading.logsCommand(context));
             }
         });

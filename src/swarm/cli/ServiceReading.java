@@ -43,6 +43,12 @@ record ServiceReading(Service service, Deployment deployment) {
 
     /// Returns the paragraph about a deployment that has failed.
     String failureText(CommandContext context) {
+        if (deployment.wrongBuild().isPresent() && !deployment.rolledBack()) {
+            Problem build = deployment.wrongBuild().get();
+            return Text.line("service " + name() + " failed on " + build.subject() + ": "
+                    + build.cause()) + "\n  remedy: Build that version again, and deploy it."
+                    + details(context);
+        }
         String cause = deployment.cause();
         if (deployment.rolledBack()) {
             cause = "the update was rolled back" + (deployment.isStuck() ? ", and " + cause : "");
@@ -50,7 +56,7 @@ record ServiceReading(Service service, Deployment deployment) {
         return "service " + name() + " failed: " + cause + details(context);
     }
 
-    /// Returns indented lines with the deployment's failure, its remedy, and the command for logs.
+    /// Returns indented lines with the deployment's failure, its remedy and logs, and the note.
     String details(CommandContext context) {
         StringBuilder lines = new StringBuilder();
         deployment.failure().ifPresent(failure -> {
@@ -58,7 +64,10 @@ record ServiceReading(Service service, Deployment deployment) {
                     .append(Text.line(failure.text()));
             failure.task().problem().map(Problem::remedy).filter(remedy -> !remedy.isEmpty())
                     .ifPresent(remedy -> lines.append("\n  remedy: ").append(remedy));
+            if (failure.task().hasRun()) {
+                lines.append("\n  its output: ").append(logsCommand(context));
+            }
         });
-        return lines + "\n  its output: " + logsCommand(context);
+        return lines + (deployment.note().isEmpty() ? "" : "\n  note: " + deployment.note());
     }
 }

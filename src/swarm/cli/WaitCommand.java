@@ -31,6 +31,8 @@ final class WaitCommand {
     /// A pause is as long as the poll, within these limits, so a large stack keeps no leader busy.
     private static final long POLL_MS = 200;
     private static final long POLL_MAX_MS = 1_000;
+    /// Often enough for a person, and for a pipeline that ends a silent step.
+    private static final long REMINDER_MS = 30_000;
     private static final int NOT_FOUND = 404;
     private static final int SERVER_ERROR = 500;
 
@@ -43,11 +45,14 @@ final class WaitCommand {
     private final TreeSet<String> printed = new TreeSet<>();
     /// When the swarm last answered, or else the start.
     private long heardMs;
+    /// When the command last repeated what it waits for, or else the start.
+    private long remindedMs;
 
     WaitCommand(CommandContext context) {
         this.context = context;
         this.startMs = nowMs();
         this.heardMs = startMs;
+        this.remindedMs = startMs;
     }
 
     void run() throws CommandException {
@@ -60,8 +65,13 @@ final class WaitCommand {
         }
         while (true) {
             long pollStartMs = nowMs();
-            if (allRun(poll())) {
+            List<ServiceReading> readings = poll();
+            if (allRun(readings)) {
+                readings.forEach(this::showNote);
                 return;
+            }
+            if (nowMs() - remindedMs >= REMINDER_MS) {
+                remind(readings);
             }
             context.environment.pause(Math.clamp(nowMs() - pollStartMs, POLL_MS, POLL_MAX_MS));
         }
@@ -143,8 +153,9 @@ final class WaitCommand {
         readings.forEach(reading -> show(reading.name() + ": " + reading.deployment().cause()));
         List<ServiceReading> waiting = in(State.WAITING, readings);
         if (isOverdue()) {
-            CommandException.unless(
-                    waiting.stream().map(this::timeoutText).collect(Collectors.joining("\n")));
+            CommandException.unless(waiting.stream()
+                    .map(reading -> "timed out waiting for " + awaited(reading))
+                    .collect(Collectors.joining("\n")));
         }
         return waiting.isEmpty() && !readings.isEmpty();
     }
@@ -153,10 +164,26 @@ final class WaitCommand {
         return readings.stream().filter(reading -> reading.deployment().state() == state).toList();
     }
 
-    private String timeoutText(ServiceReading reading) {
-        Deployment deployment = reading.deployment();
-        return "timed out waiting for service " + reading.name() + ": " + deployment.cause()
-                + (deployment.failure().isPresent() ? reading.details(context) : "");
+    private String awaited(ServiceReading reading) {
+        return Text.line("service " + reading.name() + ": " + reading.deployment().cause())
+                + reading.details(context);
+    }
+
+    private void remind(List<ServiceReading> readings) {
+        remindedMs = nowMs();
+        String prefix = "after " + (remindedMs - startMs) / 1_000 + "s, still waiting for ";
+        if (readings.isEmpty()) {
+            context.print(prefix + "the swarm to answer\n");
+        }
+        for (ServiceReading reading : in(State.WAITING, readings)) {
+            context.print(prefix + awaited(reading) + "\n");
+        }
+    }
+
+    private void showNote(ServiceReading reading) {
+        if (!reading.deployment().note().isEmpty()) {
+            show(reading.name() + ": " + reading.deployment().note());
+        }
     }
 
     private void show(String line) {

@@ -51,7 +51,7 @@ final class Incidents {
 
     /// Further ones of that kind.
     static final List<Incident> OF_SERVICES = List.of(
-            new Incident("exit-0", create(ONCE + "busybox:lab true"),
+            new Incident("exit-0", create(ON_4 + "--restart-delay 4m busybox:lab true"),
                     status("tasks_fail", "must stay in the foreground"), offered("service update")),
             new Incident("health-check", create(ONCE + "--health-cmd curl~-f~localhost "
                     + "--health-interval 1s --health-retries 1" + SLEEP),

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -29,6 +30,8 @@ final class DeploymentSite {
     final MemorySwarm swarm = new MemorySwarm("id", "a", "b");
     final LeaderFixture leader = swarm.leader;
     final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
+    /// The warnings about each container that is created from now on.
+    List<Problem> warnings = List.of();
     /// Runs before each request.
     Runnable beforeRequest = () -> { };
     /// The running containers, and the images of those that have exited with 0.
@@ -69,6 +72,13 @@ final class DeploymentSite {
 
     void update(String flags) {
         expect(0, "service update -d --no-resolve-image " + flags + " web");
+    }
+
+    /// Lets one container of this image exit with 1.
+    void crash(String image) {
+        TaskId id = containers.keySet().stream()
+                .filter(task -> containers.get(task).image().equals(image)).toList().getFirst();
+        report(leader.view.task(id).orElseThrow(), TaskState.FAILED, "task: non-zero exit (1)");
     }
 
     void pass(long ms) {
@@ -115,7 +125,7 @@ final class DeploymentSite {
         } else if (image.equals("absent")) {
             report(task, TaskState.REJECTED, "No such image: absent");
         } else if (task.state().before(TaskState.READY)) {
-            report(task, TaskState.READY, "");
+            report(task.withStatus(task.status().withWarnings(warnings)), TaskState.READY, "");
         } else if (task.mayStart()) {
             containers.put(task.id(), new Container(image, leader.now));
             report(task, TaskState.RUNNING, "");

@@ -34,6 +34,9 @@ class DeploymentTableTest {
         bad file again    | $2 $BACK v1; --image crash; --image crash | crash crash | 1 rolled back
         reverted          | $2 v1; --image v2; --rollback            | v1 v1 | 0
         paused            | $2 v1; --image crash                     | crash crash | 1 paused
+        paused, only one  | v1; --image crash                        | crash | 1 paused
+        paused, first     | $FIRST v1; --image crash                 | crash | 1 paused
+        paused in a delay | $SLOW --update-monitor 1s v1; --image crash; pass | crash | 1 paused
         paused, unstarted | $2 v1; --image absent                    | absent absent | 1 No such
         paused, reverted  | $2 v1; --image crash; --rollback         | v1 v1 | 0
         paused, old file  | $2 v1; --image crash; --image v1         | v1 v1 | 0
@@ -50,7 +53,19 @@ class DeploymentTableTest {
         run once again    | $NONE once; --image again                | +again +once | 0
         one of two again  | $2 $NONE $SLOW once; --image again | +again +again +once +once | 1 pause
         run once fails    | $NONE once; --image crash                | +crash +once | 1 exit (3)
-        server exits      | --restart-condition on-failure v1; --image once | once | 1 paused
+        server exits      | $RETRY -p 80:80 v1; --image once         | once | 1 paused
+        server only exits | v1; --image once                         | once | 1 exited with 0
+        migration again   | $RETRY once; --image again               | +again +once | 0
+        migration mended  | $RETRY crash; --image once               | +once | 0
+        migration fails   | $RETRY once; --image crash               | +crash +once | 1 exit (3)
+        migration undone  | $NONE $BACK once; --image again | +again | 1 mode: replicated-job
+        chore             | $DAILY once                              | +once | 0
+        chore unchanged   | $DAILY once; --image once                | +once | 0
+        chore again       | $DAILY once; --image again               | +again +once | 0
+        chore goes on     | $DAILY $GO_ON once; --image again        | +again +once | 0
+        chore fails       | $DAILY crash                             | +crash | T exit (3)
+        chore fails later | $DAILY once; --image crash               | +crash +once | 1 exit (3)
+        global chore      | $GLOBAL $DAILY once; --image again | +again +again +once +once | 0
         global            | $GLOBAL v1                               | v1 v1 | 0
         global good       | $GLOBAL v1; --image v2                   | v2 v2 | 0
         global unchanged  | $GLOBAL v1; --image v1                   | v1 v1 | 0
@@ -63,8 +78,9 @@ class DeploymentTableTest {
         global nowhere    | $GLOBAL --constraint node.hostname==c v1 | v1 | T no node
         global drained    | $GLOBAL v1; drain; --image v2            | v2 | 0
         global down       | $GLOBAL v1; down; --image v2             | v1 v2 | 0
-        global held       | $GLOBAL v1; pause; --image v2            | v2 v2 | T still runs on b
-        global all paused | $GLOBAL --constraint node.hostname==b v1; pause; --image v1 | v1 | 0
+        global held       | $GLOBAL v1; pause; --image v2            | v2 v2 | T node b is paused
+        global only held  | $GLOBAL $ON_B v1; pause; --image v2      | v2 | T node b is paused
+        global all paused | $GLOBAL $ON_B v1; pause; --image v1      | v1 | 0
         global run again  | $GLOBAL $NONE once; --image again | +again +again +once +once | 0
         job               | $JOB $2 --max-concurrent 1 once          | +once +once | 0
         job again         | $JOB once; --image again                 | +again +once | 0
@@ -80,6 +96,9 @@ class DeploymentTableTest {
             .replace("$BACK", "--update-failure-action rollback")
             .replace("$GO_ON", "--update-failure-action continue")
             .replace("$NONE", "--restart-condition none").replace("$GLOBAL", "--mode global")
+            .replace("$RETRY", "--restart-condition on-failure")
+            .replace("$DAILY", "--restart-delay 24h")
+            .replace("$ON_B", "--constraint node.hostname==b")
             .replace("$JOB", "--mode replicated-job").replace("$SLOW", "--update-delay 6s");
     private static final String WAIT = "service wait --timeout 45s web";
 
@@ -119,6 +138,7 @@ class DeploymentTableTest {
         for (String step : row.steps.subList(1, row.steps.size())) {
             site.pass(30_000);
             switch (step) {
+                case "pass" -> { }
                 case "down" -> site.leader.setStatus(site.swarm.id("b"), Node.State.DOWN);
                 case "drain", "pause" -> site.expect(0, "node update b --availability " + step);
                 default -> site.update(step);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -198,6 +199,129 @@ class DeploymentTest {
         site.pass(1_000);
         String shown = assertShows(0, UPDATE + "web", "converged");
         assertFalse(shown.contains("failure"), shown);
+    }
+
+    /// Deploys an image, whose first task fails as soon as it runs.
+    private void crashOnceIn(String image) {
+        site.update("--image " + image);
+        for (int step = 0; step < 100 && !site.images().contains(image); step++) {
+            site.pass(200);
+        }
+        site.crash(image);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--update-monitor 40s", "--restart-condition on-failure",
+            "--mode global --update-parallelism 0"})
+    void pauseIsNoFailureOnceEverySlotHasPassedItsMonitor(String flags) {
+        start(flags + " v1");
+        crashOnceIn("v2");
+        site.pass(8_000);
+        assertShows(1, "service wait web", "has paused");
+        site.pass(40_000);
+        assertEquals("paused", updateStatus().str("State"));
+        site.expect(0, "service wait web");
+        assertFalse(site.expect(0, "status").contains("rollback"));
+        site.passAnHour();
+        assertShows(0, "status --check", "no problems");
+    }
+
+    @Test void laterRestartDoesNotReviveAPause() {
+        start("v1");
+        crashOnceIn("v2");
+        site.passAnHour();
+        site.crash("v2");
+        assertFalse(site.expect(0, "status").contains("rollback"));
+        site.expect(0, "service wait web");
+        assertEquals("v2", site.images());
+    }
+
+    @Test void pauseThatKeepsASlotOldStaysAFailure() {
+        start("--replicas 2 --update-delay 3s v1");
+        crashOnceIn("v2");
+        site.passAnHour();
+        assertEquals("v1 v2", site.images());
+        assertShows(1, "service wait web", "has paused");
+    }
+
+    @Test void settingOfTheGuideLetsAWaitOutlastACrash() {
+        start("--replicas 2 --update-failure-action continue v1");
+        crashOnceIn("v2");
+        site.expect(0, "service wait web");
+        assertEquals("v2 v2", site.images());
+    }
+
+    @Test void migrationThatSucceedsAtItsSecondAttemptHasCompleted() {
+        start("--restart-condition on-failure once");
+        crashOnceIn("again");
+        site.pass(20_000);
+        assertShows(0, "service wait web", "web: completed");
+    }
+
+    @Test void serverWithoutAPortIsKnownByItsEarlierTasks() {
+        start("--restart-condition on-failure v1");
+        site.update("--image once");
+        assertShows(1, "service wait web", "has paused", "exited with 0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, v1, true", "on-failure, once, true", "on-failure, v1, false",
+            "any, v1, false"})
+    void onlyATaskThatMayBeAMigrationGetsANote(String condition, String first, boolean hasNote) {
+        start("--restart-condition " + condition + " " + first);
+        site.update("--image v2");
+        assertEquals(hasNote, site.expect(0, "service wait web").contains("mode: replicated-job"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--replicas 3", "--mode global"})
+    void choreIsAProblemOnlyAfterAFailedRun(String mode) {
+        start(mode + " --restart-delay 24h once");
+        assertShows(0, "status --check", "no problems");
+        site.update("--image again --update-parallelism 0");
+        site.passAnHour();
+        assertShows(0, "status --check", "no problems");
+        site.expect(0, "node update b --availability drain");
+        site.pass(20_000);
+        assertShows(0, "status --check", "no problems");
+        site.expect(0, "service wait --timeout 1s web");
+        site.update("--image crash --update-failure-action continue");
+        site.passAnHour();
+        assertShows(1, "status --check", "non-zero exit (3)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"v1", "--mode replicated-job once"})
+    void rollbackToADeletedBuildFailsOnlyTheWait(String first) {
+        start(first);
+        site.update("--image v2");
+        site.pass(20_000);
+        site.warnings = List.of(Problem.Kind.BUILD_DELETED.of("its build was deleted"));
+        site.expect(0, "service rollback web");
+        assertShows(1, "service wait web", "its build was deleted", "Build that version again");
+        site.warnings = List.of();
+        site.update("--force");
+        site.expect(0, "service wait web");
+    }
+
+    @Test void longWaitSaysEveryHalfMinuteWhatItWaitsFor() {
+        site.create("--constraint node.labels.a==b v1");
+        loseLeader(80, 95);
+        String shown = assertShows(1, "service wait --timeout 100s web",
+                "after 30s, still waiting for service web: 0 of 1 tasks",
+                "not satisfied on 2 nodes) after 60s, still waiting for service web",
+                "after 90s, still waiting for the swarm to answer");
+        assertEquals(3, shown.split("still waiting").length - 1, shown);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--image crash, true", "--image absent, false",
+            "--constraint-add node.labels.a==b, false"})
+    void logsAreOfferedOnlyForATaskThatHasRun(String change, boolean hasRun) {
+        start("v1");
+        site.update(change);
+        String shown = assertShows(1, "service wait --timeout 40s web", "last failure");
+        assertEquals(hasRun, shown.contains("service logs"), shown);
     }
 
     /// Lets the node reject the newest task.

@@ -33,21 +33,24 @@ final class StoredDeployments {
         return DeploymentCheck.of(service, observed, nodes, now);
     }
 
+    /// The present spec may have kept a task as the last of its slot. Once it has ended, such a
+    /// task may differ from a new one in its registry login or its placement.
     private ObservedTask observed(Task task, Service service) {
-        return new ObservedTask(ShownTask.error(view, task, TaskApi.shownStatus(view, task)),
-                task.createdAt(), task.status().appliedAt().orElse(task.updatedAt()),
-                ShownTask.isUpToDate(view, task) || wasKept(task, service),
+        boolean slotMatters = task.state().terminal() || service.updatePaused();
+        Optional<SlotState> slot = slotMatters ? slotWithLast(task, service) : Optional.empty();
+        boolean wasKept = task.state().terminal() && slot.isPresent();
+        return new ObservedTask(task, ShownTask.error(view, task, TaskApi.shownStatus(view, task)),
+                ShownTask.isUpToDate(view, task) || wasKept,
                 SlotWait.of(view, task)
-                        .map(wait -> new ObservedTask.Wait(wait.name(), wait.message())));
+                        .map(wait -> new ObservedTask.Wait(wait.name(), wait.message())),
+                slot.filter(SlotState::isBetweenRuns).isPresent(),
+                slot.filter(found -> !found.roles().own().unproved()).isPresent());
     }
 
-    /// Returns whether the present spec has kept the task as the last of its slot. Once it has
-    /// ended, such a task may differ from a new one in its registry login or its placement.
-    private boolean wasKept(Task task, Service service) {
-        if (!task.state().terminal()) {
-            return false;
-        }
-        SlotState slot = SlotState.of(service, Slot.of(task), view);
-        return !slot.isOutdated() && slot.roles().own().task().equals(Optional.of(task.id()));
+    /// Returns the task's slot, if that has the present spec and this is its last current task.
+    private Optional<SlotState> slotWithLast(Task task, Service service) {
+        return Optional.of(SlotState.of(service, Slot.of(task), view))
+                .filter(slot -> !slot.isOutdated())
+                .filter(slot -> slot.roles().own().task().equals(Optional.of(task.id())));
     }
 }

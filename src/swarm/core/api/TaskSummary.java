@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
-import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Slot;
@@ -92,7 +91,9 @@ final class TaskSummary {
         TreeMap<Wait, List<SlotWait>> alike = new TreeMap<>();
         for (Task task : idle) {
             if (!served.contains(Slot.of(task)) && !waitsForData(task)) {
-                SlotWait.of(view, task).ifPresent(wait ->
+                Optional<SlotWait> found =
+                        SlotWait.of(view, task).filter(wait -> !wait.slot().isBetweenRuns());
+                found.ifPresent(wait ->
                         alike.computeIfAbsent(wait.reason(), _ -> new ArrayList<>()).add(wait));
             }
         }
@@ -135,13 +136,14 @@ final class TaskSummary {
     private long doneSlots(Service service, List<Task> tasks) {
         return tasks.stream().filter(task -> task.slot() > 0 && isDone(task)).map(Slot::of)
                 .distinct().map(slot -> SlotState.of(service, slot, view))
-                .filter(slot -> slot.roles().restarts().phase() == SlotRoles.Phase.COMPLETED)
+                .filter(slot -> slot.roles().restarts().phase() == SlotRoles.Phase.COMPLETED
+                        || slot.isBetweenRuns())
                 .count();
     }
 
     private static boolean isDone(Task task) {
         return task.state() == TaskState.COMPLETE && task.jobIteration().isEmpty()
-                && task.spec().restart().conditionOrAny() != RestartPolicy.Condition.ANY;
+                && task.spec().restart().expectsCompletion();
     }
 
     private List<Task> withErrors(Service service, List<Task> tasks) {

@@ -1,6 +1,5 @@
 package swarm.core.deployment;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -11,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.RestartPolicy;
+import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.TaskState;
@@ -21,17 +20,22 @@ import swarm.core.replies.Deployment.Stage;
 import swarm.core.replies.TaskError;
 
 /// Returns the [Deployment] of a service. The result follows from stored facts, so it does not
-/// depend on when the caller began to ask, on the leader, or on the task history.
+/// depend on when the caller began to ask, or on the leader. Only [Workload] reads the history.
 ///
 /// The update's status alone is not enough: a first deployment has none, an update gets it only
 /// after a moment, and a completed update may have tolerated failures. But each new spec resets the
 /// status, so a pause or a rollback in it always belongs to the last deployment.
 public final class DeploymentCheck {
+    /// An update cannot change the mode.
+    private static final String AS_JOB =
+            "remove the service and deploy it with `mode: replicated-job`";
+
     private final Service service;
     private final List<ObservedTask> tasks;
     private final SortedMap<String, Node> nodes;
     private final Instant now;
     private final List<ObservedSlot> slots;
+    private final Workload workload;
     private final Deployment.Counts counts;
 
     private DeploymentCheck(Service service, List<ObservedTask> tasks,
@@ -41,6 +45,7 @@ public final class DeploymentCheck {
         this.nodes = nodes;
         this.now = now;
         this.slots = ObservedSlot.of(service, tasks, nodes);
+        this.workload = Workload.of(service, tasks);
         this.counts = new Deployment.Counts(desired(),
                 count(slot -> slot.serving().isPresent()), count(ObservedSlot::isCompleted),
                 otherStates());
@@ -63,7 +68,7 @@ public final class DeploymentCheck {
                     givenUp.filter(this::hasFailed).map(ObservedTask::shown));
         }
         if (service.isGlobal() && slots.isEmpty()) {
-            return waiting(Stage.STARTING, "no node is available and meets its constraints");
+            return waiting(Stage.STARTING, whyNoNode());
         }
         if (counts.reached() != counts.desired() || !counts.others().isEmpty()) {
             return waiting(Stage.STARTING, shortfall());
@@ -76,8 +81,7 @@ public final class DeploymentCheck {
         }
         Optional<ObservedTask> old = tasks.stream().filter(this::isLeftOver).findFirst();
         if (old.isPresent()) {
-            return waiting(Stage.FINISHING,
-                    "an old task still runs on " + hostname(old.get().shown()));
+            return waiting(Stage.FINISHING, whyLeftOver(old.get()));
         }
         return at(Stage.DONE, counts.running() == 0 && counts.completed() > 0 ? "completed"
                 : shortfall(), Optional.empty());
@@ -92,20 +96,29 @@ public final class DeploymentCheck {
                 stage == Stage.PAUSED || wasRolledBack() && stage != Stage.GIVEN_UP
                         ? failureOfUpdate().or(() -> failure) : failure;
         return new Deployment(stage, wasRolledBack(), cause, counts,
-                decisive.map(task -> new Deployment.Failure(task, hostname(task))));
+                decisive.map(task -> new Deployment.Failure(task, hostname(task))), wrongBuild(),
+                note(stage, decisive));
+    }
+
+    /// Returns advice for a service that is judged as a server, but may be meant to end.
+    private String note(Stage stage, Optional<TaskError> failure) {
+        boolean hasStoppedUpdate = (stage == Stage.PAUSED || wasRolledBack())
+                && failure.filter(task -> task.status().state() == TaskState.COMPLETE).isPresent();
+        if (hasStoppedUpdate) {
+            return "an exit with 0 fails an update too; if the task is meant to end, set "
+                    + "`failure_action: continue`"
+                    + (workload == Workload.PERIODIC ? "" : ", or " + AS_JOB);
+        }
+        boolean stillRuns = stage == Stage.DONE && !wasRolledBack() && counts.running() > 0;
+        return stillRuns && workload == Workload.ONCE
+                ? "its task still runs; to wait for its result, " + AS_JOB : "";
     }
 
     // The update
 
-    /// As in Docker, the end of any new task pauses an update. That is no failure if the task was
-    /// meant to run once, and the pause has kept no slot from the new spec. The condition
-    /// `on-failure` does not say so, because servers often have it.
     private boolean isPaused() {
-        boolean runsOnce = service.spec().taskTemplate().restart().conditionOrAny()
-                == RestartPolicy.Condition.NONE;
-        boolean harmless = runsOnce && counts.completed() > 0
-                && count(ObservedSlot::hasTakenSpec) == desired();
-        return service.updatePaused() && !harmless;
+        return service.updatePaused()
+                && !new Pause(service, workload, slots, now).isHarmless(desired());
     }
 
     /// A job has no updater, so the status of its rollback never changes.
@@ -181,11 +194,35 @@ public final class DeploymentCheck {
         return service.spec().name() + place + " " + task.slotWait().orElseThrow().message();
     }
 
+    private String whyNoNode() {
+        Optional<Node> paused = nodes.values().stream().filter(ObservedSlot::isPaused)
+                .filter(service.spec().taskTemplate()::allows).findFirst();
+        return "no node is available and meets its constraints"
+                + paused.map(DeploymentCheck::pauseOf).orElse("");
+    }
+
+    private static String pauseOf(Node node) {
+        return "; node " + node.description().hostname() + " is paused, and gets no new task";
+    }
+
     // The tasks
 
+    private String whyLeftOver(ObservedTask old) {
+        Optional<Node> paused = nodeOf(old.shown()).filter(ObservedSlot::isPaused)
+                .filter(_ -> service.isGlobal() && old.wanted());
+        return "an old task still runs on " + hostname(old.shown())
+                + paused.map(DeploymentCheck::pauseOf).orElse("");
+    }
+
+    private Optional<Problem> wrongBuild() {
+        return slots.stream().flatMap(slot -> slot.working().stream())
+                .flatMap(task -> task.wrongBuild()
+                        .map(warning -> warning.withSubject(hostname(task.shown()))).stream())
+                .findFirst();
+    }
+
     private boolean isMonitored(ObservedTask task) {
-        Duration monitor = Duration.ofNanos(service.monitorNs());
-        return Duration.between(task.reportedAt(), now).compareTo(monitor) < 0;
+        return !task.hasHadStatusFor(service.monitorNs(), now);
     }
 
     /// Returns whether a replaced or outdated task still runs on a node that can report its end.
@@ -209,8 +246,9 @@ public final class DeploymentCheck {
     }
 
     private boolean hasFailed(ObservedTask task) {
-        boolean endedEarly =
-                task.state() == TaskState.COMPLETE && !ObservedSlot.canComplete(service);
+        boolean canComplete =
+                service.isJob() || service.spec().taskTemplate().restart().expectsCompletion();
+        boolean endedEarly = task.state() == TaskState.COMPLETE && !canComplete;
         return endedEarly || !task.shown().status().err().isEmpty();
     }
 

@@ -42,14 +42,17 @@ record ObservedSlot(Service service, List<ObservedTask> tasks, SortedMap<String,
         nodes.forEach((id, node) -> {
             var slot = new ObservedSlot(service, byNode.getOrDefault(id, List.of()), nodes);
             boolean hasResult = service.isJob() && (slot.isCompleted() || slot.isGivenUp());
-            boolean keepsTask = node.spec().availability() == Node.Availability.PAUSE
-                    && slot.serving().isPresent();
+            boolean keepsTask = isPaused(node) && slot.serving().isPresent();
             boolean isOpen = takesTasks(node) || keepsTask;
             if (hasResult || isOpen && service.spec().taskTemplate().allows(node)) {
                 slots.add(slot);
             }
         });
         return slots;
+    }
+
+    static boolean isPaused(Node node) {
+        return node.spec().availability() == Node.Availability.PAUSE;
     }
 
     private static boolean takesTasks(Node node) {
@@ -59,12 +62,6 @@ record ObservedSlot(Service service, List<ObservedTask> tasks, SortedMap<String,
     /// A node whose state is unknown counts, because it is soon either ready or down.
     static boolean isReachable(Node node) {
         return !node.down() && node.status().state() != Node.State.DISCONNECTED;
-    }
-
-    /// Returns whether an exit with 0 is a result of the service, and not a reason to restart.
-    static boolean canComplete(Service service) {
-        RestartPolicy restart = service.spec().taskTemplate().restart();
-        return service.isJob() || restart.conditionOrAny() != RestartPolicy.Condition.ANY;
     }
 
     /// Returns the tasks of the present spec that should run, unless their node is down.
@@ -88,9 +85,22 @@ record ObservedSlot(Service service, List<ObservedTask> tasks, SortedMap<String,
         if (service.isJob()) {
             return tasks.stream().anyMatch(ObservedSlot::isResult);
         }
+        if (service.spec().taskTemplate().restart().conditionOrAny()
+                == RestartPolicy.Condition.ANY) {
+            return tasks.stream().anyMatch(ObservedTask::betweenRuns);
+        }
         boolean isAtRest = tasks.stream().allMatch(task -> !task.wanted() || isResult(task));
-        return canComplete(service) && isAtRest && !tasks.isEmpty()
+        return isAtRest && !tasks.isEmpty()
                 && isResult(Collections.max(tasks, Comparator.comparing(ObservedTask::createdAt)));
+    }
+
+    /// Returns the tasks that do the work of the present spec, or the one that has done it.
+    List<ObservedTask> working() {
+        if (!isCompleted()) {
+            return expected();
+        }
+        return tasks.stream().filter(ObservedSlot::isResult)
+                .max(Comparator.comparing(ObservedTask::createdAt)).stream().toList();
     }
 
     private static boolean isResult(ObservedTask task) {

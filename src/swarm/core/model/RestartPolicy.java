@@ -16,6 +16,8 @@ public record RestartPolicy(Optional<Condition> condition, Optional<Long> delay,
             Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final long DELAY_NS = 5_000_000_000L;
+    /// Five minutes, which is longer than a server is left down on purpose.
+    private static final long PERIOD_MIN_NS = 300_000_000_000L;
 
     /// The outcomes after which a task is replaced.
     public enum Condition {
@@ -46,6 +48,16 @@ public record RestartPolicy(Optional<Condition> condition, Optional<Long> delay,
             case ANY -> true;
         };
         return wanted && (attempts() == 0 || used <= attempts() || !task.endedByItself());
+    }
+
+    /// Returns whether the delay is a schedule, by which a task that exits with 0 is repeated.
+    public boolean isPeriodic() {
+        return conditionOrAny() == Condition.ANY && delayNs() >= PERIOD_MIN_NS;
+    }
+
+    /// Returns whether an exit with 0 is a result, and not an outage.
+    public boolean expectsCompletion() {
+        return conditionOrAny() != Condition.ANY || isPeriodic();
     }
 
     /// Returns whether the delay is too long to begin again under each leader.

@@ -24,6 +24,9 @@ public record SlotRoles(ServiceId service, OwnSpec own, Optional<TaskId> current
     /// task. The spec is `unproved` from its first start until one of its tasks has served.
     public record OwnSpec(Version version, Optional<TaskId> task, Optional<Placement> placement,
             @Since(7) boolean unproved) {
+        /// A longer monitoring time does not make a version that runs any less worth keeping.
+        public static final long PROOF_MAX_MS = 30_000;
+
         /// Returns the spec of a slot that has had no current task.
         public static OwnSpec of(Version version) {
             return new OwnSpec(version, Optional.empty(), Optional.empty(), false);

@@ -14,9 +14,6 @@ import swarm.core.slots.SlotTimers;
 /// A slot with only its first task has no record, so a timer remembers that this task is young. A
 /// new leader trusts such a task if it has been running.
 final class VersionProof {
-    /// A longer monitoring time does not make a version that runs any less worth keeping.
-    private static final long PROOF_MAX_MS = 30_000;
-
     private VersionProof() { }
 
     static SlotState apply(SlotState slot, SlotTimers timers) {
@@ -29,8 +26,8 @@ final class VersionProof {
         if (!own.unproved() && !timers.ran(young)) {
             return slot;
         }
-        long proofMs =
-                Math.min(slot.service().updateConfig().monitorNs() / NANOS_PER_MS, PROOF_MAX_MS);
+        long proofMs = Math.min(slot.service().updateConfig().monitorNs() / NANOS_PER_MS,
+                SlotRoles.OwnSpec.PROOF_MAX_MS);
         boolean served = task.state() == TaskState.COMPLETE || slot.isServed()
                 && timers.passed("serves " + task.id() + " " + task.status().run(), proofMs);
         if (!served) {

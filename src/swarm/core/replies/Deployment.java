@@ -13,8 +13,11 @@ import swarm.json.WriteEmpty;
 /// - `rolledBack`: the update has failed, and the swarm has restored the previous spec by itself.
 /// - `cause`: the stage in words, such as `1 of 2 tasks run; web.2 waits for a suitable node`.
 /// - `failure`: the task that has ended the deployment, or else its latest error.
+/// - `wrongBuild`: a task has another build than the spec, on the node that is the subject. This is
+///   not a stage, because the progress of `rollback` and `update` must still converge.
+/// - `note`: advice about a result that may surprise; empty if there is none.
 public record Deployment(Stage stage, boolean rolledBack, String cause, Counts counts,
-        Optional<Failure> failure) {
+        Optional<Failure> failure, Optional<Problem> wrongBuild, String note) {
 
     public enum State { RUNNING, WAITING, FAILED }
 
@@ -64,7 +67,7 @@ public record Deployment(Stage stage, boolean rolledBack, String cause, Counts c
 
     /// Returns the result for a script. A rollback fails the deployment as soon as it begins.
     public State state() {
-        if (rolledBack || isStuck()) {
+        if (rolledBack || isStuck() || wrongBuild.isPresent()) {
             return State.FAILED;
         }
         return stage == Stage.DONE ? State.RUNNING : State.WAITING;

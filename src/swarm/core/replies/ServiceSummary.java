@@ -15,7 +15,7 @@ import swarm.json.WriteEmpty;
 /// size does not grow with the tasks. The first members are part of `/services?status=true`.
 ///
 /// - `tasksByNode`: the number of running tasks on each node that is not down.
-/// - `doneSlots`: the number of slots whose task has succeeded and is not meant to restart.
+/// - `doneSlots`: the number of slots whose task has succeeded and is not meant to restart yet.
 /// - `lostSlots`: the number of a global service's missing tasks whose node or engine is down. That
 ///   is a problem of the node, so the next two members leave them out.
 /// - `tasks`: the wanted tasks that wait for data or have left it, and the latest other error of a

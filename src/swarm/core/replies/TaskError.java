@@ -33,6 +33,14 @@ public record TaskError(@WriteEmpty long slot, @WriteEmpty @JsonName("NodeID") S
         return kind.isIn(status.problems);
     }
 
+    /// Returns whether the task's program has run, so that it may have output.
+    public boolean hasRun() {
+        boolean hasStarted = exitedWithError() || has(Problem.Kind.UNHEALTHY)
+                || List.of(TaskState.RUNNING, TaskState.COMPLETE, TaskState.FAILED)
+                        .contains(status.state);
+        return hasStarted && !has(Problem.Kind.START_FAILED);
+    }
+
     public boolean exitedWithError() {
         return status.containerStatus.filter(container -> container.exitCode() != 0).isPresent();
     }

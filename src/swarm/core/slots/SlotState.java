@@ -154,6 +154,13 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         return roles.restarts().phase().isFinished();
     }
 
+    /// Returns whether a periodic task has exited with 0, and the next run is not yet due.
+    public boolean isBetweenRuns() {
+        return !service.isJob() && roles.restarts().phase() == SlotRoles.Phase.DELAYED
+                && last().filter(task -> task.state() == TaskState.COMPLETE)
+                        .filter(task -> task.spec().restart().isPeriodic()).isPresent();
+    }
+
     /// Returns whether the slot counts as a replica.
     public boolean isLive() {
         return finished() || tasks.stream().anyMatch(task -> task.wanted() && !isDoneJob(task));
