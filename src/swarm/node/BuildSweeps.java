@@ -39,18 +39,19 @@ final class BuildSweeps implements AutoCloseable {
         BuildKeeper keeper = new BuildKeeper(images, this::latestView);
         long due = Time.now() + PERIOD_MS;
         boolean mayHaveHolds = true;
-        for (images.holds().awaitPrune(due); !thread.isShutdown(); images.holds().awaitPrune(due)) {
+        for (images.holds().awaitLoss(due); !thread.isShutdown(); images.holds().awaitLoss(due)) {
             boolean isDue = Time.now() >= due;
             Optional<View> view = current.get().map(LocalManager::view);
             try {
                 if (view.isPresent() && isDue) {
                     keeper.sweep(view.get());
                 } else if (view.isPresent()) {
-                    keeper.holdRunning(view.get(), self.state().node());
-                } else if (mayHaveHolds) {
+                    keeper.onLoss(view.get(), self.state().node());
+                } else if (mayHaveHolds && isDue) {
                     images.holds().releaseAllThatStay();
+                    mayHaveHolds = false;
                 }
-                mayHaveHolds = view.isPresent();
+                mayHaveHolds |= view.isPresent();
             } catch (IOException e) {
                 self.host.log().warnRateLimited("cannot hold or release a built image", e);
             }

@@ -49,7 +49,7 @@ final class BuildPlayer {
     private final String stack;
     /// No registry listens there.
     private final String image;
-    private final BuildPromises promises = new BuildPromises();
+    private final BuildPromises promises;
     /// The content of the source, and the value of the stack's variable.
     private int source;
     private int setting;
@@ -58,7 +58,8 @@ final class BuildPlayer {
     /// The running container when the last step had ended.
     private String container = "";
 
-    private BuildPlayer(Hosts hosts, Path dir, String stack) {
+    private BuildPlayer(Hosts hosts, Path dir, String stack, boolean classicStore) {
+        this.promises = new BuildPromises(classicStore);
         this.hosts = hosts;
         this.dir = dir;
         this.stack = stack;
@@ -79,7 +80,8 @@ final class BuildPlayer {
             for (int i = 0; i < sequences.size(); i++) {
                 System.out.println(engine + ", sequence " + i + ": " + sequences.get(i));
                 String prefix = engine + ", sequence " + i + ", ";
-                new BuildPlayer(hosts, dir, "shop" + i).play(sequences.get(i))
+                new BuildPlayer(hosts, dir, "shop" + i, !engine.endsWith("+containerd"))
+                        .play(sequences.get(i))
                         .ifPresent(failure -> failures.add(prefix + failure));
             }
         } finally {
@@ -115,10 +117,14 @@ final class BuildPlayer {
             case BUILD_SAME -> build(source);
             case DEPLOY -> deploy(setting);
             case DEPLOY_SETTING -> deploy(setting + 1);
-            case IMAGE_PRUNE -> onEachEngine("image prune -f");
-            case SYSTEM_PRUNE -> onEachEngine("system prune -f");
+            case IMAGE_PRUNE -> prune("image");
+            case SYSTEM_PRUNE -> prune("system");
             case IMAGE_PRUNE_ALL -> pruneAll("image");
             case SYSTEM_PRUNE_ALL -> pruneAll("system");
+            case RMI -> {
+                hosts.engine(MANAGER, "rmi " + image + " || true");
+                promises.onRemovalOfTag(active == MANAGER, tag());
+            }
             case ROLLBACK -> rollBack();
             case CRASH -> crash();
             case DRAIN -> {
@@ -158,6 +164,11 @@ final class BuildPlayer {
         Lab.await("the container has ended", () -> list(active, "/containers/json").stream()
                 .noneMatch(running -> running.str("Id").equals(container)));
         awaitTask();
+    }
+
+    private void prune(String what) throws IOException {
+        onEachEngine(what + " prune -f");
+        promises.onPrune(active == MANAGER);
     }
 
     private void pruneAll(String what) throws IOException {

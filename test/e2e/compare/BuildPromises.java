@@ -13,8 +13,11 @@ import java.util.TreeSet;
 /// 2. The previous build survives a prune without `-a`. If it is gone, the rollback says so.
 /// 3. The user's tag keeps its content, and an unchanged build restarts nothing.
 ///
-/// A prune with `-a` is meant to delete what no container of its host uses, and may do so.
+/// A prune with `-a` is meant to delete what no container of its host uses, and may do so. So may
+/// `rmi`, which in the containerd store also takes the tag of a used build. In the classic store
+/// any prune may come before the hold of an unused build that has just lost its tag.
 final class BuildPromises {
+    private final boolean classicStore;
     /// The content of the last build; empty once a prune has rightly deleted that.
     private Optional<Integer> tagged = Optional.empty();
     /// Whether that build was deployed.
@@ -25,6 +28,12 @@ final class BuildPromises {
     private final Set<Integer> kept = new TreeSet<>();
     /// The contents that were deployed at any time.
     private final Set<Integer> known = new TreeSet<>();
+    /// The contents that have lost the tag in the classic store since the last deployment.
+    private final Set<Integer> unheld = new TreeSet<>();
+
+    BuildPromises(boolean classicStore) {
+        this.classicStore = classicStore;
+    }
 
     /// Returns the content that the task must run, on any host.
     int deployed() {
@@ -36,6 +45,7 @@ final class BuildPromises {
     }
 
     void onBuild(int content) {
+        tagged.filter(_ -> classicStore).ifPresent(unheld::add);
         tagged = Optional.of(content);
         tagIsDeployed = false;
     }
@@ -47,6 +57,7 @@ final class BuildPromises {
         int before = deployed;
         deployed = tagged.orElse(deployed);
         tagIsDeployed = true;
+        unheld.clear();
         if (known.add(deployed)) {
             kept.add(deployed);
         }
@@ -57,10 +68,27 @@ final class BuildPromises {
     void onPruneOfAll(boolean runsOnManager, Optional<Integer> tag) {
         kept.clear();
         onRunning(runsOnManager);
-        boolean tagIsUsed = runsOnManager && tagIsDeployed && tagged.equals(Optional.of(deployed));
-        if (!tagIsUsed && tag.isEmpty()) {
+        if (!tagIsUsed(runsOnManager) && tag.isEmpty()) {
             tagged = Optional.empty();
         }
+    }
+
+    void onPrune(boolean runsOnManager) {
+        kept.removeAll(unheld);
+        onRunning(runsOnManager);
+    }
+
+    void onRemovalOfTag(boolean runsOnManager, Optional<Integer> tag) {
+        boolean mustBeRefused = classicStore && tagIsUsed(runsOnManager);
+        if (!mustBeRefused && tag.isEmpty()) {
+            tagged.filter(_ -> classicStore).ifPresent(kept::remove);
+            onRunning(runsOnManager);
+            tagged = Optional.empty();
+        }
+    }
+
+    private boolean tagIsUsed(boolean runsOnManager) {
+        return runsOnManager && tagIsDeployed && tagged.equals(Optional.of(deployed));
     }
 
     void onRunning(boolean onManager) {

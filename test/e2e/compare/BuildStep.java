@@ -11,6 +11,8 @@ enum BuildStep {
     /// The second changes a variable in the stack's file.
     DEPLOY, DEPLOY_SETTING,
     IMAGE_PRUNE, SYSTEM_PRUNE, IMAGE_PRUNE_ALL, SYSTEM_PRUNE_ALL,
+    /// Tries to remove the tag on the manager, as a script that trusts the engine to refuse.
+    RMI,
     ROLLBACK, CRASH,
     /// Moves the task to the other host.
     DRAIN;
@@ -30,6 +32,7 @@ enum BuildStep {
             steps.addAll(oneOf(prunes, 0.25, random));
             steps.addAll(oneOf(List.of(DEPLOY, DEPLOY_SETTING), 0.75, random));
             steps.addAll(oneOf(prunes, 0.75, random));
+            steps.addAll(oneOf(List.of(RMI), 0.4, random));
             List<BuildStep> events = new ArrayList<>(List.of(ROLLBACK, CRASH, DRAIN));
             Collections.shuffle(events, random);
             steps.addAll(events.subList(0, 1 + random.nextInt(2)));

@@ -26,6 +26,8 @@ class BuildsSoak {
             "DRAIN SYSTEM_PRUNE_ALL BUILD_SAME DEPLOY DRAIN SYSTEM_PRUNE_ALL DRAIN",
             // A build that has come back is built again from the cache.
             "DRAIN BUILD_CHANGE DEPLOY IMAGE_PRUNE_ALL DRAIN ROLLBACK BUILD_SAME DEPLOY",
+            // The running build has its tag from the start, or has got it back.
+            "RMI DEPLOY_SETTING SYSTEM_PRUNE_ALL BUILD_SAME DEPLOY RMI CRASH",
             // The previous build is gone.
             "BUILD_CHANGE DEPLOY SYSTEM_PRUNE_ALL ROLLBACK");
     private static final int SEEDS = 3;

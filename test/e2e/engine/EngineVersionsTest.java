@@ -72,6 +72,7 @@ class EngineVersionsTest {
     void containerNamesItsBuildWithTheDigestIfAPruneReadsThat(String version, boolean withDigest)
             throws IOException {
         report(version);
+        fake.json("GET /info", 200, "{\"ServerVersion\":\"1\"}");
         fake.json("GET /images/", 200, "{\"Id\":\"" + ID + "\"}");
         fake.json("POST /images/", 201, "");
         engine.images().origins().rememberBuild(ID);

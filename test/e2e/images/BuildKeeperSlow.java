@@ -162,30 +162,35 @@ class BuildKeeperSlow {
             adapter.images().origins().rememberBuild(previous);
             String current = classic.build("app", 1);
             adapter.images().origins().rememberBuild(current);
+            adapter.images().origins().keepIfBuild("app@" + previous);
             classic.docker("system", "prune", "-f").ok();
             assertTrue(adapter.images().inspect(previous).isPresent());
 
             assertOnlyAPruneDeletesAnUnusedBuild(classic, adapter, previous, current);
 
-            adapter.images().holds().hold(current);
             classic.docker("create", "app").ok();
+            assertNotEquals(0, classic.docker("rmi", "app").status());
             classic.docker("image", "prune", "-af").ok();
             assertEquals(current, classic.docker("images", "-q", "--no-trunc", "app").text());
         }
     }
 
-    /// Only an ended task names `old`. In the end the node is no longer a manager.
+    /// Only an ended task names `old`, and `current` has a hold beside its tag, as under 0.10.0. In
+    /// the end the node is no longer a manager.
     private void assertOnlyAPruneDeletesAnUnusedBuild(TestEngine classic, DockerEngine adapter,
             String old, String current) throws IOException {
         leader.service("app", spec("app:latest@" + current));
         Task task = TestObjects.task("ended", leader.node("one").text());
         leader.write(new Change.Create(task.withSpec(spec("app:latest@" + old).taskTemplate())
                 .withStatus(task.status().reached(Instant.EPOCH, TaskState.SHUTDOWN))));
+        classic.docker("tag", current, hold(current)).ok();
         BuildKeeper sweeps = new BuildKeeper(adapter.images(), () -> Optional.of(leader.view));
         sweeps.sweep(leader.view);
         sweeps.sweep(leader.view);
         assertEquals("[]", classic.docker("inspect", "-f", "{{.RepoTags}}", old).ok().text());
-        assertEquals(List.of(current), adapter.images().holds().all());
+        assertEquals(List.of(), adapter.images().holds().all());
+        adapter.images().holds().keep(old);
+        assertEquals(List.of(old), adapter.images().holds().all());
         adapter.images().holds().releaseAllThatStay();
         assertEquals(List.of(), adapter.images().holds().all());
     }

@@ -53,6 +53,25 @@ public class RolledBackBuildSlow {
         }
     }
 
+    /// No container protects these builds.
+    @Test void buildThatLosesItsTagIsHeldByTheNextUpdateOrWithoutOne() throws IOException {
+        try (Lab lab = Lab.ofContainers(TestEngine.address())) {
+            lab.start().init();
+            String first = build("replaced");
+            service(lab, "create -d --name app --replicas 0 " + NAME);
+            String second = build("deployed");
+            service(lab, "update -d --image " + NAME + " app");
+            assertTrue(isHeld(lab, first));
+            build("draft");
+            Lab.await("the second build is held", () -> isHeld(lab, second));
+        }
+    }
+
+    private static boolean isHeld(Lab lab, String id) throws IOException {
+        return lab.docker("image", "inspect", "-f", "{{.RepoTags}}", id).ok().out()
+                .contains("swarm-held");
+    }
+
     /// The daemon runs `under` another program, if any. No task of the bad build is kept.
     public static void updateAndRollBack(List<String> under) throws IOException {
         try (Lab lab = Lab.ofContainers(TestEngine.address())) {

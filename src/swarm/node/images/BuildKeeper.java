@@ -15,7 +15,7 @@ import swarm.core.model.TaskState;
 import swarm.core.store.View;
 import swarm.io.engine.docker.DockerImages;
 
-/// Holds the builds of this manager that the swarm names, and releases the others. A build is named
+/// Keeps the builds of this manager that the swarm names, and releases the others. A build is named
 /// by the spec or the previous spec of a service, and by its tasks. Ended tasks count only where a
 /// release would delete the build; elsewhere a prune is to free its space.
 ///
@@ -52,8 +52,9 @@ public final class BuildKeeper {
         Set<String> held = new TreeSet<>(images.holds().all());
         held.retainAll(builds);
         for (String build : builds) {
-            if (named(view).contains(build) && !held.contains(build)) {
-                images.holds().hold(build);
+            boolean staysHeld = held.contains(build) && images.holds().releaseDeletes();
+            if (named(view).contains(build) && !staysHeld) {
+                images.holds().keep(build);
             }
         }
         held.removeAll(named(view));
@@ -67,16 +68,27 @@ public final class BuildKeeper {
         }
     }
 
-    /// Holds the builds that run on a node again, after a prune. The next build may come before the
-    /// next sweep. Other builds are left to that sweep, because the prune may be deleting them.
-    public void holdRunning(View view, NodeId node) throws IOException {
+    /// Keeps the builds that may have lost a tag, without waiting for the next sweep. With the
+    /// containerd store these are only the ones that run on this node, because the loss comes from
+    /// a prune, which may be deleting the others.
+    public void onLoss(View view, NodeId self) throws IOException {
+        List<String> builds = images.origins().rememberedBuilds();
+        if (builds.isEmpty()) {
+            return;
+        }
+        Set<String> needed = images.holds().releaseDeletes() ? running(view, self) : named(view);
+        for (String build : builds) {
+            if (needed.contains(build)) {
+                images.holds().keep(build);
+            }
+        }
+    }
+
+    private static Set<String> running(View view, NodeId node) {
         Set<String> running = new TreeSet<>();
         view.tasksOn(node).stream().filter(task -> task.state() == TaskState.RUNNING)
                 .forEach(task -> digest(task.spec()).ifPresent(running::add));
-        running.retainAll(images.origins().rememberedBuilds());
-        for (String build : running) {
-            images.holds().hold(build);
-        }
+        return running;
     }
 
     private Set<String> named(View view) throws IOException {

@@ -81,6 +81,8 @@ public record ImageResolver(ImageOrigins origins, View view, NodeId self) {
     }
 
     private Revised revise(ApiRequest update, ImageChoice rule) throws IOException {
+        // A prune may follow at once, and not every builder reports that it has moved a tag.
+        origins.keepIfBuild(rule.recorded());
         if (update.value("rollback").equals("previous")) {
             return new Revised(update, rollbackWarning(rule.service()));
         }

@@ -311,7 +311,7 @@ public final class DockerImages {
         }
         received.add(loaded, chain);
         if (hasDigest(image) && origins().isBuild(loaded.id())) {
-            holds.hold(loaded.id());
+            holds.keep(loaded.id());
         } else if (origins().own(name(image)).isEmpty()) {
             tag(loaded.id(), name(image));
         }

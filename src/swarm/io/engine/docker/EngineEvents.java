@@ -20,7 +20,7 @@ final class EngineEvents implements Engine.Watch {
     /// The events that change the result of an inspect, the list of volumes, or the holds of
     /// images. Others, such as the commands of health checks, are not requested.
     private static final List<String> WANTED = List.of("create", "start", "die", "destroy",
-            "pause", "unpause", "restart", "rename", "oom", "health_status", "prune", "untag");
+            "pause", "unpause", "restart", "rename", "oom", "health_status", "tag", "untag");
     private static final long RETRY_MIN_MS = 100;
     private static final long RETRY_MAX_MS = 2_000;
 

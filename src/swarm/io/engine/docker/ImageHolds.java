@@ -15,6 +15,10 @@ import swarm.runtime.Time;
 /// has it. With the containerd store BuildKit deletes it at once, even under a running container.
 /// (moby builder/builder-next/exporter/wrapper.go)
 ///
+/// The engine refuses to remove only the last tag of a running build, so a hold lets `docker rmi`
+/// take the user's. In the classic store a build is therefore held only while it has no other tag.
+/// The containerd store leaves no time for that.
+///
 /// `image prune -a` removes the tags of a used image in the order of their names, and leaves the
 /// last. So a hold's name sorts before the user's tags, and the hold must be added again after
 /// such a prune. (moby daemon/images/image_prune.go, daemon/containerd/image_prune.go)
@@ -32,8 +36,8 @@ public final class ImageHolds {
     private final DockerApi api;
     private final ReceivedImages files;
     private final Object events = new Object();
-    /// Whether the engine has reported a prune since the last [#awaitPrune]. Guarded by `events`.
-    private boolean pruned;
+    /// Whether a build may have lost a tag since the last [#awaitLoss]. Guarded by `events`.
+    private boolean lost;
 
     ImageHolds(DockerApi api, ReceivedImages files) {
         this.api = api;
@@ -45,18 +49,31 @@ public final class ImageHolds {
         return taggedIn(REPOSITORY);
     }
 
-    /// Holds an image, unless it is held or gone.
-    public synchronized void hold(String id) throws IOException {
-        String path = DockerImages.path(id);
-        EngineResponse found = api.ask(path + "/json").expect(200, 404);
-        Json name = new Json.Str(REPOSITORY + ":" + tag(id));
-        if (found.status() == 200 && !found.object("Id").arr("RepoTags").contains(name)) {
-            Instant namedAt = files.namedAt(id, ImageOrigins.taggedAt(found.object("Id")));
-            api.call(CALL, "POST", path + "/tag?repo=" + Request.escaped(REPOSITORY) + "&tag="
-                    + tag(id)).expect(200, 201);
-            files.addNamedAt(id, ImageOrigins.taggedAt(api.ask(path + "/json").object("Id")),
-                    namedAt);
+    /// Gives an image a hold if it needs one, and otherwise removes its hold. It may be gone.
+    public synchronized void keep(String id) throws IOException {
+        EngineResponse found = api.ask(DockerImages.path(id) + "/json").expect(200, 404);
+        if (found.status() != 200) {
+            return;
         }
+        List<String> tags = found.object("Id").texts("RepoTags");
+        boolean isHeld = tags.contains(REPOSITORY + ":" + tag(id));
+        boolean needsHold = releaseDeletes() || tags.stream().allMatch(ImageHolds::isHold);
+        if (needsHold && !isHeld) {
+            hold(id, files.namedAt(id, ImageOrigins.taggedAt(found.object("Id"))));
+        } else if (isHeld && !needsHold) {
+            release(id);
+        }
+    }
+
+    private void hold(String id, Instant namedAt) throws IOException {
+        String path = DockerImages.path(id);
+        api.call(CALL, "POST", path + "/tag?repo=" + Request.escaped(REPOSITORY) + "&tag="
+                + tag(id)).expect(200, 201);
+        files.addNamedAt(id, ImageOrigins.taggedAt(api.ask(path + "/json").object("Id")), namedAt);
+    }
+
+    private static boolean isHold(String name) {
+        return name.startsWith(REPOSITORY + ":") || name.startsWith(FORMER_REPOSITORY + ":");
     }
 
     /// Whether a release deletes a build without another tag, as BuildKit would have done.
@@ -88,28 +105,28 @@ public final class ImageHolds {
     /// Gives the holds of earlier versions their present name.
     public synchronized void renameFormer() throws IOException {
         for (String id : taggedIn(FORMER_REPOSITORY)) {
-            hold(id);
+            keep(id);
             untag(FORMER_REPOSITORY, id);
         }
     }
 
-    /// Notes an event about an image. The classic store reports the end of a prune. The containerd
-    /// store of Docker 28 reports each removed tag by its name, and that of Docker 26 nothing.
+    /// Notes an event about an image. A new tag of the user may have been that of a build. The
+    /// containerd store of Docker 28 reports each removed tag by its name, and that of Docker 26
+    /// nothing.
     void onEvent(String action, String name) {
-        boolean holdIsRemoved = action.equals("untag") && name.startsWith(REPOSITORY + ":");
-        if (action.equals("prune") || holdIsRemoved) {
+        if (action.equals(isHold(name) ? "untag" : "tag")) {
             synchronized (events) {
-                pruned = true;
+                lost = true;
                 events.notifyAll();
             }
         }
     }
 
-    /// Waits until a prune may have removed holds, but no longer than the deadline.
-    public void awaitPrune(long deadline) {
+    /// Waits until a build may have lost its tag or its hold, but no longer than the deadline.
+    public void awaitLoss(long deadline) {
         synchronized (events) {
-            Time.await(events, deadline, () -> pruned);
-            pruned = false;
+            Time.await(events, deadline, () -> lost);
+            lost = false;
         }
     }
 

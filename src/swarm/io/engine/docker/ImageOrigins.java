@@ -73,10 +73,17 @@ public final class ImageOrigins {
         return received.time(digest);
     }
 
-    /// Records that an image was built here, and holds it: a service is about to name it.
+    /// Records that an image was built here, and keeps it: a service is about to name it.
     public void rememberBuild(String id) throws IOException {
         received.addBuild(id, content(id).orElse(""));
-        images.holds().hold(id);
+        images.holds().keep(id);
+    }
+
+    /// Keeps an image if it is a build of this node. A later build may have taken its tag.
+    public void keepIfBuild(String image) throws IOException {
+        if (isBuild(image)) {
+            images.holds().keep(ImageReference.digestOrWhole(image));
+        }
     }
 
     /// Moves the tag in the name of a build back to that build, if a build with the same content
@@ -96,6 +103,7 @@ public final class ImageOrigins {
         // That may have read whole images, and a changed build may have taken the tag since.
         if (mayMove && own(named.withoutDigest()).equals(other)) {
             images.tag(named.digest(), named.withoutDigest());
+            keepIfBuild(image);
         }
     }
 
