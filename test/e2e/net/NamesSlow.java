@@ -120,6 +120,27 @@ class NamesSlow {
     }
 
     @Order(1)
+    @Test void taskOnAnInternalNetworkHasOutsideNamesOnlyWithAWayOut() throws IOException {
+        docker(0, "network create -d overlay --internal --subnet 10.59.0.0/24 inner");
+        create("closed", 0, "--network inner");
+        create("door", 0, "--network inner -p 8089:80");
+        create("bridged", 0, "--network inner --network bridge");
+        Lab.await("they run", () -> cluster.runningTasks(0).size() == 6);
+        for (String service : List.of("door", "bridged")) {
+            assertEquals("plain.test 192.0.2.1",
+                    ask(enter(0, cluster.engine(0).container(service)), "plain.test"), service);
+        }
+        boolean forwards = TrafficLab.alwaysForwards(cluster.engine(0));
+        assertEquals("plain.test missing", ask(enter(0, cluster.engine(0).container("closed")),
+                forwards ? ENGINE : "10.59.0.1:53", PATIENT, "plain.test"));
+        String status = cluster.node(0).swarm("status", "--format", "json").ok().out();
+        assertEquals(forwards ? 0 : 1, status.split("let it ask 10.59.0.1").length - 1, status);
+        docker(0, "service rm closed door bridged");
+        Lab.await("the network is unused",
+                () -> cluster.node(0).docker("network", "rm", "inner").status() == 0);
+    }
+
+    @Order(1)
     @Test void outsideNamesAreAnsweredAsOnABridgeNetwork() throws IOException {
         String questions = "plain.test missing.test refused.test failure.test silent.test "
                 + "slow.test stray.test large.test large.test/edns large.test/tcp refused.test/tcp";

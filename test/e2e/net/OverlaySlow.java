@@ -42,7 +42,8 @@ class OverlaySlow extends OverlayHosts {
 
     private static List<String> addresses(int host, String service, String name)
             throws IOException {
-        return exec(host, service, "sh", "-c", TrafficLab.lookUp(name)).out().lines()
+        return exec(host, service, "sh", "-c", TrafficLab.lookUp(cluster.engine(host), name))
+                .out().lines()
                 .dropWhile(line -> !line.startsWith("Name:"))
                 .filter(line -> line.startsWith("Address")).distinct().toList();
     }
@@ -204,7 +205,8 @@ class OverlaySlow extends OverlayHosts {
             return running.size() == HOSTS + 1 && !running.containsValue(cluster.id(2));
         });
         Lab.await("the client is told", () -> exec(CLIENT, "client", "sh", "-c",
-                "for a in $(" + TrafficLab.lookUp("tasks.web") + " | awk '/^Name/ {n = 1} "
+                "for a in $(" + TrafficLab.lookUp(cluster.engine(CLIENT), "tasks.web")
+                + " | awk '/^Name/ {n = 1} "
                 + "n && /^Address/ {print $2}'); do ping -c1 -W2 $a || exit 1; done").status()
                 == 0);
         TreeSet<String> answers = answers();

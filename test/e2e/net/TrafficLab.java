@@ -10,6 +10,7 @@ import e2e.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -70,13 +71,25 @@ public final class TrafficLab implements AutoCloseable {
 
     /// Returns the address of a name in a task; empty if it has none.
     String resolve(int host, String service, String name) throws IOException {
-        return exec(host, service, lookUp("-type=a " + name)
+        return exec(host, service, lookUp(cluster.engine(host), "-type=a " + name)
                 + " | awk '/^Name/ {n = 1} n && /^Address/ {print $2; exit}'").text();
     }
 
-    /// Returns the command that asks a container's last name server. The C library does so if
-    /// the engine's has failed.
-    static String lookUp(String query) {
+    /// Returns whether an engine passes on the queries of a container that is only on internal
+    /// networks, as all do from 26.1.3 on.
+    static boolean alwaysForwards(TestEngine engine) throws IOException {
+        String text = engine.docker("version", "-f", "{{.Server.Version}}").ok().text();
+        int[] version = Arrays.stream(text.split("\\D+")).limit(3).mapToInt(Integer::parseInt)
+                .toArray();
+        return Arrays.compare(version, new int[] {26, 1, 3}) >= 0;
+    }
+
+    /// Returns the command that asks the engine's resolver. On an older engine it asks the
+    /// container's last name server, as the C library does if the first has failed.
+    static String lookUp(TestEngine engine, String query) throws IOException {
+        if (alwaysForwards(engine)) {
+            return "nslookup " + query + " 127.0.0.11";
+        }
         return "nslookup " + query + " $(awk '/^nameserver/ {last = $2} END {print last}' "
                 + "/etc/resolv.conf)";
     }

@@ -2,6 +2,7 @@ package swarm.core.engine;
 
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
@@ -38,6 +39,11 @@ public sealed interface EngineAnswer {
             List<Problem> problems) implements EngineAnswer {
         public Created(String containerId) {
             this(containerId, List.of(), List.of(), List.of());
+        }
+
+        public Created withProblem(Problem further) {
+            return new Created(containerId, warnings, imageVolumes,
+                    Stream.concat(problems.stream(), Stream.of(further)).toList());
         }
     }
 

@@ -192,9 +192,18 @@ final class NetworkEndpoints {
                     attached.address(), node.id(), node.host(), names,
                     serviceNames(task, network),
                     service.flatMap(found -> found.virtualIp(network)).orElse(""), nameservers,
-                    running, false, false)));
+                    running, false, false,
+                    attached.network().spec().internal() && isRoutedOut(task))));
         }
         return endpoints;
+    }
+
+    /// Returns whether a task is on a network of its engine that is known not to be internal. For
+    /// its ports it joins `bridge`.
+    private static boolean isRoutedOut(Task task) {
+        boolean hasPorts = task.endpoint().filter(own -> !own.ports().isEmpty()).isPresent();
+        return hasPorts || task.spec().networks().stream().anyMatch(other -> other.nodeLocal()
+                .map(spec -> !spec.internal()).orElse(other.target().equals("bridge")));
     }
 
     /// Returns the name of the task's container, its host name if the service sets one, and its

@@ -134,7 +134,8 @@ public final class Names {
     /// if all of its networks are internal, but for servers on these.
     public List<String> upstream(String client, List<String> ofHost) {
         List<Network> networks = networks(client);
-        boolean outside = networks.stream().anyMatch(network -> !network.spec().internal());
+        boolean outside = networks.stream().anyMatch(network -> !network.spec().internal())
+                || container(client).filter(NetworkEndpoint::routedOut).isPresent();
         return (nameservers(client).isEmpty() ? ofHost : nameservers(client)).stream()
                 .filter(server -> outside || ResolverSettings.isInside(server, networks)).toList();
     }

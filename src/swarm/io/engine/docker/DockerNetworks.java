@@ -236,7 +236,9 @@ public final class DockerNetworks implements AutoCloseable {
             }
         }
         if (request.networks().stream().anyMatch(each -> each.network().spec().internal())) {
-            adjustTask(api.ask("/containers/" + container + "/json").found().asObj());
+            Json.Obj inspected = api.ask("/containers/" + container + "/json").found().asObj();
+            adjustTask(inspected);
+            return resolvers.advice(inspected).map(created::withProblem).orElse(created);
         }
         return created;
     }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import swarm.core.model.Problem;
 import swarm.core.model.ResolverSettings;
 import swarm.json.Json;
 import swarm.runtime.Cache;
@@ -108,6 +109,21 @@ final class ResolverFiles implements AutoCloseable {
         if (found.isPresent() && found.get().serverAmong(gateways(container)).isPresent()) {
             setLastServer(container, found.get());
         }
+    }
+
+    /// Returns advice for an inspected container that needs the last server. It does not help a
+    /// program that has the engine's resolver in its own settings.
+    Optional<Problem> advice(Json.Obj container) throws IOException {
+        if (!mayNotForward(container)) {
+            return Optional.empty();
+        }
+        Problem problem = Problem.Kind.ENGINE_WARNING.of("it is only on internal networks, where "
+                + "this engine may resolve no service at " + ResolverSettings.ENGINE + ".");
+        return gateways(container).stream()
+                .filter(container.obj("HostConfig").texts("Dns")::contains).findFirst()
+                .map(gateway -> problem.withRemedy("If its program asks only that address, as "
+                        + "nginx may, let it ask " + gateway + ", or install Docker 26.1.3 or "
+                        + "later."));
     }
 
     /// A running container is not watched for this, because each line of its log would be an event.
