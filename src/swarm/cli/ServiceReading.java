@@ -18,8 +18,7 @@ record ServiceReading(Service service, Deployment deployment) {
         Json.Obj reply = context.get("/services/" + Request.escaped(name) + "?deployment=1");
         Optional<Json> deployment = reply.find("Deployment");
         if (deployment.isEmpty()) {
-            throw CommandException.of("cannot wait for service " + name + ": the daemon is "
-                    + "Docker's or too old; use its own client");
+            return ListedDeployment.read(context, reply.str("ID"), name);
         }
         return new ServiceReading(CommandContext.read(Service.class, reply),
                 CommandContext.read(Deployment.class, deployment.get()));

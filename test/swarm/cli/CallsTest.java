@@ -402,24 +402,20 @@ class CallsTest {
         assertEquals("prog2\n", out.replaceAll("(?s)\u001b\\[\\?7l.*?\u001b\\[\\?7h", ""));
     }
 
-    /// Returns a reading of the service prog2, whose only task has this state and error.
-    private static Json reading(String state, String error) {
-        Json.Obj counts = Json.obj().with("Desired", 1);
-        Json.Obj task = Json.obj().with("Slot", 1).with("DesiredState", "running")
-                .with("Status", Json.obj().with("State", state).with("Err", error));
-        Json.Obj deployment = state.equals("running")
-                ? Json.obj().with("Stage", "done").with("Counts", counts.with("Running", 1))
-                : Json.obj().with("Stage", "starting")
-                        .with("Counts", counts.with("Others", Json.obj().with(state, 1)))
-                        .with("Failure", Json.obj().with("Task", task).with("Hostname", "node1"));
-        return Json.obj().with("ID", "s").with("Deployment", deployment).with("Spec", Json.obj()
-                .with("Name", "prog2").with("UpdateConfig", Json.obj().with("Monitor", 1_000_000)));
+    private static Json firstSlot(Json.Obj status) {
+        return Json.obj().with("Slot", 1).with("NodeID", "aaaaone0123456789abcdefgh")
+                .with("CreatedAt", "2026-11-22T20:40:00Z").with("UpdatedAt", "2026-11-22T20:40:00Z")
+                .with("DesiredState", "running").with("Status", status);
     }
 
     @Test
     void slowImageIsNotCalledAFailure() {
-        world.respondWith("GET /services/prog2?deployment=1", 200,
-                reading("preparing", "still pulling: web"), reading("running", ""));
+        Json.Obj runs = Json.obj().with("State", "running");
+        Json.Obj pulls = runs.with("State", "preparing").with("Err", "still pulling: web");
+        world.respondWith("GET /tasks?filters={\"_up-to-date\":{\"true\":true},"
+                + "\"service\":{\"prog2prog20123456789abcde\":true}}", 200,
+                new Json.Arr(List.of(firstSlot(pulls))),
+                new Json.Arr(List.of(firstSlot(runs))));
         assertEquals(0, run("service", "update", "prog2"), world.err.toString());
         String out = ScriptedEnvironment.text(world.out);
         assertTrue(out.contains("\nwaiting: task 1 on node1: still pulling: web\n"), out);
@@ -427,12 +423,16 @@ class CallsTest {
 
     @Test
     void serviceThatCannotRunPrintsEachFailureOnce() {
-        ArrayList<Json> readings = new ArrayList<>();
-        for (int i = 0; i < 50; i++) {
-            readings.add(reading("failed", "task: non-zero exit (3)"));
-            readings.add(reading("running", ""));
+        ArrayList<Json> tasks = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            Json.Obj runs = Json.obj().with("State", "running")
+                    .with("Timestamp", "2026-11-22T20:40:00Z");
+            Json.Obj failed = runs.with("State", "failed").with("Err", "task: non-zero exit (3)");
+            tasks.add(new Json.Arr(List.of(firstSlot(i % 2 > 0 ? runs : failed))));
         }
-        world.respondWith("GET /services/prog2?deployment=1", 200, readings.toArray(Json[]::new));
+        world.respondWith("GET /tasks?filters={\"_up-to-date\":{\"true\":true},"
+                + "\"service\":{\"prog2prog20123456789abcde\":true}}", 200,
+                tasks.toArray(Json[]::new));
         assertEquals(0, run("service", "update", "prog2"), world.err.toString());
         assertEquals("""
             prog2
@@ -448,7 +448,8 @@ class CallsTest {
 
     @Test
     void waitOutlastsTheTimeWithoutALeader() {
-        world.respondWithoutLeader("GET /services/prog1?deployment=1", 3);
+        world.respondWithoutLeader("GET /tasks?filters={\"_up-to-date\":{\"true\":true},"
+                + "\"service\":{\"prog1prog10123456789abcde\":true}}", 3);
         assertEquals(0, run("service", "update", "prog1"), world.err.toString());
         assertTrue(world.out.toString().startsWith("prog1\noverall progress: waiting for a leader\n"
                 + "overall progress: 0 out of 2 tasks"), world.out.toString());
@@ -456,15 +457,9 @@ class CallsTest {
     }
 
     @Test
-    void daemonWithoutDeploymentsIsNotWaitedFor() {
-        world.respondWith("GET /services/prog1?deployment=1", 200, Json.obj().with("ID", "s"));
-        assertEquals(1, run("service", "update", "prog1"));
-        assertTrue(world.err.toString().contains("use its own client"), world.err::toString);
-    }
-
-    @Test
     void waitEndsWhenNoLeaderComes() {
-        world.respondWithoutLeader("GET /services/prog1?deployment=1", 1_000);
+        world.respondWithoutLeader("GET /tasks?filters={\"_up-to-date\":{\"true\":true},"
+                + "\"service\":{\"prog1prog10123456789abcde\":true}}", 1_000);
         assertEquals(1, run("service", "update", "prog1"));
         assertEquals("Error response from daemon: The swarm does not have a leader.\n",
                 world.err.toString());

@@ -32,6 +32,8 @@ final class DeploymentSite {
     final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
     /// The warnings about each container that is created from now on.
     List<Problem> warnings = List.of();
+    /// Whether the daemon answers as Docker's does, without deployments.
+    boolean lacksDeployments;
     /// Runs before each request.
     Runnable beforeRequest = () -> { };
     /// The running containers, and the images of those that have exited with 0.
@@ -48,7 +50,9 @@ final class DeploymentSite {
         world.daemon = Optional.of((method, target, body, headers) -> {
             catchUp();
             beforeRequest.run();
-            return swarm.ask(method, target.replace("/v1.41", ""), body, headers);
+            String path = target.replace("/v1.41", "");
+            return swarm.ask(method, lacksDeployments ? path.replace("?deployment=1", "") : path,
+                    body, headers);
         });
     }
 

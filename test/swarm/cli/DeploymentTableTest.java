@@ -133,6 +133,19 @@ class DeploymentTableTest {
         assertTrue(row.status != 0 || site.world.now().equals(before), "it has waited again");
     }
 
+    /// Only a slot's record shows that a chore is between two runs.
+    static Stream<Row> rowsWithoutChores() {
+        return rows().filter(row -> !row.name.contains("chore"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("rowsWithoutChores")
+    void statusIsRightFromTheListsOfADaemonWithoutDeployments(Row row) {
+        site.lacksDeployments = true;
+        deploy(row);
+        check(row);
+    }
+
     private void deploy(Row row) {
         site.create(row.steps.getFirst());
         for (String step : row.steps.subList(1, row.steps.size())) {

@@ -166,11 +166,8 @@ class InputTest {
         world.respondWith("GET /services?status=true", 200, new Json.Arr(List.of(service)));
         world.respondWith("GET /services/refused?insertDefaults=true", 500,
                 Json.obj().with("message", HOSTILE));
-        Json.Obj failure = Json.obj().with("Task", tasks.asArr().getFirst())
-                .with("Hostname", HOSTILE);
-        world.respondWith("GET /services/s?deployment=1", 200, service.with("Deployment",
-                Json.obj().with("Stage", "paused").with("Failure", failure)));
-        for (String query : List.of("?summary=1", "?filters={\"service\":{\"s\":true}}")) {
+        for (String query : List.of("?summary=1", "?filters={\"service\":{\"s\":true}}",
+                "?filters={\"_up-to-date\":{\"true\":true},\"service\":{\"s\":true}}")) {
             world.respondWith("GET /tasks" + query, 200, tasks);
         }
         world.isTerminal = command.contains(" -f ");

@@ -113,7 +113,8 @@ final class ScriptedEnvironment implements Environment {
             return daemon.get().ask(method, target, body, given);
         }
         String ask = method + " " + decoded(new Request(method, target, given).target()
-                .substring("/v1.41".length())).replace("/info?swarmOnly=1", "/info");
+                .substring("/v1.41".length())).replace("/info?swarmOnly=1", "/info")
+                .replace("?deployment=1", "");
         events.add(ask);
         if (!method.equals("GET")) {
             sent.add(ask);

@@ -39,8 +39,9 @@ final class StoredDeployments {
         boolean slotMatters = task.state().terminal() || service.updatePaused();
         Optional<SlotState> slot = slotMatters ? slotWithLast(task, service) : Optional.empty();
         boolean wasKept = task.state().terminal() && slot.isPresent();
-        return new ObservedTask(task, ShownTask.error(view, task, TaskApi.shownStatus(view, task)),
-                ShownTask.isUpToDate(view, task) || wasKept,
+        return new ObservedTask(ShownTask.error(view, task, TaskApi.shownStatus(view, task)),
+                task.createdAt(), task.status().appliedAt().orElse(task.updatedAt()),
+                task.status().warnings(), ShownTask.isUpToDate(view, task) || wasKept,
                 SlotWait.of(view, task)
                         .map(wait -> new ObservedTask.Wait(wait.name(), wait.message())),
                 slot.filter(SlotState::isBetweenRuns).isPresent(),

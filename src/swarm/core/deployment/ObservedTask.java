@@ -2,21 +2,24 @@ package swarm.core.deployment;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Problem;
-import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.replies.ServiceSummary.Waiting;
 import swarm.core.replies.TaskError;
 
-/// A task as it is stored, and as the API shows it.
+/// What the API shows of a task, and what its slot has stored.
 ///
+/// - `reportedAt`: when the leader stored its status, by the leader's clock.
+/// - `warnings`: those of its node about its container.
 /// - `upToDate`: the service's present spec needs no other task.
 /// - `slotWait`: what its slot waits for, if this task shows that.
 /// - `betweenRuns`: it is periodic and has exited with 0, and its slot's next run is not yet due.
 /// - `proved`: its slot has stored that the present spec has served. Needed only after a pause.
-public record ObservedTask(Task stored, TaskError shown, boolean upToDate, Optional<Wait> slotWait,
-        boolean betweenRuns, boolean proved) {
+public record ObservedTask(TaskError shown, Instant createdAt, Instant reportedAt,
+        List<Problem> warnings, boolean upToDate, Optional<Wait> slotWait, boolean betweenRuns,
+        boolean proved) {
 
     /// A task's `Status.Wait`.
     public record Wait(String name, String message) {
@@ -25,13 +28,8 @@ public record ObservedTask(Task stored, TaskError shown, boolean upToDate, Optio
         }
     }
 
-    Instant createdAt() {
-        return stored.createdAt();
-    }
-
-    /// Returns when the leader stored the task's status, by the leader's clock.
-    Instant reportedAt() {
-        return stored.status().appliedAt().orElse(stored.updatedAt());
+    boolean endedByItself() {
+        return state().finished() && !shown.has(Problem.Kind.INTERRUPTED);
     }
 
     boolean hasHadStatusFor(long durationNs, Instant now) {
@@ -40,7 +38,7 @@ public record ObservedTask(Task stored, TaskError shown, boolean upToDate, Optio
 
     /// Returns the node's warning that the container has another build than the spec.
     Optional<Problem> wrongBuild() {
-        return stored.status().warnings().stream()
+        return warnings.stream()
                 .filter(warning -> warning.is(Problem.Kind.BUILD_DELETED)).findFirst();
     }
 

@@ -3,7 +3,6 @@ package swarm.core.deployment;
 import java.util.List;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
-import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 
 /// Whether the tasks of a service are meant to end. Few stack files have jobs, so the restart
@@ -32,9 +31,8 @@ enum Workload {
 
     /// Most tasks of a server are stopped, and most tasks of a migration end by themselves.
     private static Workload byHistory(List<ObservedTask> tasks) {
-        List<Task> earlier =
-                tasks.stream().filter(task -> !task.upToDate()).map(ObservedTask::stored).toList();
-        long ended = earlier.stream().filter(Task::endedByItself).count();
+        List<ObservedTask> earlier = tasks.stream().filter(task -> !task.upToDate()).toList();
+        long ended = earlier.stream().filter(ObservedTask::endedByItself).count();
         long stopped = earlier.size() - ended;
         if (stopped > 0 && stopped >= ended) {
             return SERVER;
