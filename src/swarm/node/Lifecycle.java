@@ -15,7 +15,6 @@ import swarm.core.model.Ids;
 import swarm.core.model.Node;
 import swarm.core.model.Phrases;
 import swarm.core.roles.LeavePlan;
-import swarm.core.roles.SavedEpoch;
 import swarm.core.roles.StartPlan;
 import swarm.http.HttpException;
 import swarm.io.disk.StateDir;
@@ -28,6 +27,7 @@ import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.NewMembership;
 import swarm.node.membership.NodeAddress;
 import swarm.node.membership.NodeContext;
+import swarm.node.membership.NodeFiles;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.Origin;
 import swarm.node.membership.OwnAddress;
@@ -177,7 +177,7 @@ public final class Lifecycle implements AutoCloseable {
             throws IOException {
         return switch (command) {
             case Route.Leave leave when leave.force() -> {
-                end(node.self(), List.of(), host.dir()::wipe);
+                end(node.self(), List.of(), () -> NodeFiles.endMembership(host, true));
                 host.dir().deleteRemoved();
                 yield ApiResponse.empty(200);
             }
@@ -243,16 +243,12 @@ public final class Lifecycle implements AutoCloseable {
         List<String> attached = node.attachments();
         LeavePlan plan = leave.plan();
         if (!plan.announces()) {
-            // After a crash before the key is deleted, the next join deletes it.
-            Origin.disclaim(host);
+            // A copy is marked before its stop, which may fail.
+            NodeFiles.disownKey(host);
         } else if (leave.announce()) {
             announced.set(Optional.of(leave));
         }
-        end(node.state(), attached, host.dir()::wipe);
-        SavedEpoch epoch = node.local().credentials.epochs().saved();
-        if (!plan.keepsKey(epoch.isForcedBesideRival(node.state().node()))) {
-            host.files().remove(StateDir.NODE_KEY);
-        }
+        end(node.state(), attached, () -> leave.deleteFiles(plan));
         return ApiResponse.empty(200);
     }
 
@@ -334,12 +330,14 @@ public final class Lifecycle implements AutoCloseable {
         }
         try {
             if (SwarmLeave.wasSent(host)) {
-                end(gone.state(), gone.attachments(), host.dir()::wipe);
+                SwarmLeave leave = new SwarmLeave(gone, gone.local());
+                LeavePlan plan = leave.plan();
+                end(gone.state(), gone.attachments(), () -> leave.deleteFiles(plan));
                 return;
             }
             host.log().info("this node was removed from the swarm, and leaves it; its state is "
                     + "kept in the directory \"removed\" until the next leave, join or init");
-            end(gone.state(), gone.attachments(), host.dir()::setAside);
+            end(gone.state(), gone.attachments(), () -> NodeFiles.setAside(host));
         } catch (IOException e) {
             host.fail().accept(e);
         }
@@ -365,7 +363,7 @@ public final class Lifecycle implements AutoCloseable {
         } else if (!advertise.isEmpty() || !listen.isEmpty()) {
             throw new IOException("this node is in no swarm: give its address to init or join");
         } else if (host.files().read(StateDir.AGENT).isPresent()) {
-            throw new IOException(NodeState.missing());
+            throw new IOException(NodeFiles.missingMembership());
         }
     }
 

@@ -8,15 +8,17 @@ import swarm.core.model.Problem;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.core.roles.LeavePlan;
+import swarm.core.roles.SavedEpoch;
 import swarm.io.disk.StateDir;
 import swarm.node.membership.LocalNode;
 import swarm.node.membership.NodeContext;
+import swarm.node.membership.NodeFiles;
 import swarm.node.membership.Origin;
 import swarm.runtime.NodeTimeouts;
 import swarm.runtime.Time;
 
-/// The part of `swarm leave` that needs the running node: whether it may leave, and the notices to
-/// the managers. Between these, [Lifecycle] stops the node, and deletes its files and containers.
+/// The steps of `swarm leave` on a running node: whether it may leave, the notices to the managers,
+/// and its files. Between these, [Lifecycle] stops the node and removes its containers.
 record SwarmLeave(SwarmNode node, LocalNode self) {
     private static final long RETRY_MS = 10;
 
@@ -63,6 +65,13 @@ record SwarmLeave(SwarmNode node, LocalNode self) {
             self.host.log().warn("the other managers may not know that this node leaves", untold);
             return false;
         }
+    }
+
+    /// Deletes the files of the node. It must have stopped, so that it meets no further rival.
+    void deleteFiles(LeavePlan plan) throws IOException {
+        SavedEpoch epoch = self.credentials.epochs().saved();
+        NodeFiles.endMembership(self.host,
+                plan.keepsKey(epoch.isForcedBesideRival(self.state().node())));
     }
 
     /// Notifies the leader that the containers are gone. The node's files are deleted by then, so

@@ -14,7 +14,7 @@ import swarm.io.transport.LeaderRpc;
 import swarm.json.Json;
 import swarm.node.membership.JoinClient;
 import swarm.node.membership.LocalNode;
-import swarm.node.membership.NodeState;
+import swarm.node.membership.NodeFiles;
 import swarm.runtime.Time;
 
 /// A `join` on a node that is already in a swarm. It is refused, unless the node is a worker that
@@ -55,7 +55,8 @@ record SwarmRejoin(SwarmNode node, LocalNode self, Route.Join wanted) {
 
     private boolean isOwnSwarm() throws IOException {
         try {
-            return JoinToken.parse(wanted.joinToken()).matches(NodeState.root(self.host.files()));
+            return JoinToken.parse(wanted.joinToken())
+                    .matches(NodeFiles.readRoot(self.host.files()));
         } catch (MalformedException notAToken) {
             return false;
         }

@@ -21,7 +21,7 @@ import swarm.core.store.View;
 import swarm.io.wire.Protocol;
 import swarm.io.wire.RefusedException;
 import swarm.node.membership.Credentials;
-import swarm.node.membership.NodeState;
+import swarm.node.membership.NodeFiles;
 
 /// The keys on a lost disk give nothing after the steps of swarm-security(7).
 class LostKeySlow {
@@ -36,7 +36,8 @@ class LostKeySlow {
         this.dir = dir;
         manager = new LoopbackNode(dir.resolve("manager")).init();
         worker = new LoopbackNode(dir.resolve("worker")).joinAsWorker(manager);
-        lost = new Credentials(worker.credentials().identity(), NodeState.root(worker.dir.files()),
+        lost = new Credentials(worker.credentials().identity(),
+                NodeFiles.readRoot(worker.dir.files()),
                 worker.credentials().epochs(), worker.dir.files(), new SecureRandom());
         lostKey = lost.identity().key();
     }

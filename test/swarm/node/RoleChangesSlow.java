@@ -23,7 +23,7 @@ import swarm.io.wire.Protocol;
 import swarm.io.wire.RefusedException;
 import swarm.json.Json;
 import swarm.node.membership.Credentials;
-import swarm.node.membership.NodeState;
+import swarm.node.membership.NodeFiles;
 
 /// Three managers are demoted, promoted and removed while none of them fails.
 class RoleChangesSlow {
@@ -90,7 +90,8 @@ class RoleChangesSlow {
 
     /// Returns a copy of the third manager's credentials, which greets with this epoch.
     private Credentials claiming(Epoch epoch) throws IOException {
-        return new Credentials(third.credentials().identity(), NodeState.root(third.dir.files()),
+        return new Credentials(third.credentials().identity(),
+                NodeFiles.readRoot(third.dir.files()),
                 new EpochTracker(new SavedEpoch(epoch, Optional.empty()), _ -> { }),
                 third.dir.files(), new SecureRandom());
     }

@@ -69,7 +69,7 @@ public final class Credentials {
     /// Replaces the certificate, also for the time after a restart; the key stays the same. Open
     /// links keep the certificate that they were opened with.
     public synchronized void replaceCertificate(String certificate) throws IOException {
-        identity = NodeState.certify(files, certificate, identity.key());
+        identity = NodeFiles.saveCertificate(files, certificate, identity.key());
         renewAt = identity.renewAt(random);
         tls = Optional.empty();
     }
@@ -103,7 +103,7 @@ public final class Credentials {
     /// one stays.
     public synchronized void replaceRoot(String pem) throws IOException {
         if (!pem.isEmpty() && !pem.equals(root.pem())) {
-            root = NodeState.trust(files, pem);
+            root = NodeFiles.saveRoot(files, pem);
             tls = Optional.empty();
         }
     }

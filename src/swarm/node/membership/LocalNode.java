@@ -65,8 +65,9 @@ public final class LocalNode {
         this.manager = manager;
         this.problems = callbacks.problems();
         this.onCertificate = callbacks.onCertificate();
-        credentials = new Credentials(NodeState.identity(host.files()),
-                NodeState.root(host.files()), NodeState.epochs(host.files(), callbacks.onRival()),
+        credentials = new Credentials(NodeFiles.readIdentity(host.files()),
+                NodeFiles.readRoot(host.files()),
+                NodeFiles.openEpochs(host.files(), callbacks.onRival()),
                 host.files(), host.random());
         addresses = RemoteManagers.open(host.files(), host.log());
         ownAddress = OwnAddress.open(host, state);

@@ -3,8 +3,6 @@ package swarm.node.membership;
 import java.io.IOException;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
-import swarm.core.roles.JoinPlan;
-import swarm.io.disk.StateDir;
 import swarm.io.wire.Acceptor;
 import swarm.runtime.IoAction;
 
@@ -27,18 +25,13 @@ public record NewMembership(NodeContext host) {
     }
 
     /// Runs the steps of a new membership on a directory without the files of another. If they
-    /// fail, deletes their files, and keeps the state that a removal has set aside. A copy of
-    /// another host begins without the key of that host.
+    /// fail, deletes their files, and keeps the key and the state that a removal has set aside.
     public void allOrNothing(IoAction steps) throws IOException {
-        host.dir().wipe();
-        if (JoinPlan.deletesKey(Origin.isCopy(host))) {
-            host.files().remove(StateDir.NODE_KEY);
-        }
-        Origin.claim(host);
+        NodeFiles.beginMembership(host);
         try {
             steps.run();
         } catch (IOException e) {
-            host.dir().wipe();
+            NodeFiles.endMembership(host, true);
             throw e;
         }
         host.dir().deleteRemoved();

@@ -1,27 +1,19 @@
 package swarm.node.membership;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
-import swarm.ca.Certificate;
-import swarm.ca.Identity;
-import swarm.ca.MalformedException;
-import swarm.ca.SigningKey;
 import swarm.ca.SigningRequest;
 import swarm.core.model.HostPort;
 import swarm.core.model.Ids;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Version;
-import swarm.core.roles.SavedEpoch;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.io.wire.Dialer;
-import swarm.io.wire.EpochTracker;
-import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 import swarm.json.Since;
@@ -36,11 +28,6 @@ import swarm.json.Since;
 /// written last when a node joins and removed first when it leaves.
 public record NodeState(NodeId node, String cluster, long joinedMs, long raftId, String addr,
         long port, String listen, @Since(3) String dataPathAddr) {
-    /// The remedy for damaged state. No command that needs the daemon helps, because
-    /// the daemon does not start.
-    private static final String CURE =
-            "restore it from a copy, or move the directory away to start anew";
-
     /// A node whose containers are reached at `addr`.
     public NodeState(NodeId node, String cluster, long joinedMs, long raftId, String addr,
             long port, String listen) {
@@ -62,35 +49,10 @@ public record NodeState(NodeId node, String cluster, long joinedMs, long raftId,
                 Optional.of(new Node.Manager(raftId, advertised())));
     }
 
-    /// Parses the bytes of a file.
-    interface Parser<T> {
-        T of(byte[] bytes) throws JsonException, MalformedException;
-    }
-
-    /// Returns the content of a file in the state directory; empty if there is no such file.
-    ///
-    /// @throws IOException with a one-sentence message if the file is damaged
-    static <T> Optional<T> read(StateFiles files, String name, Parser<T> parser)
-            throws IOException {
-        Optional<byte[]> bytes = files.read(name);
-        try {
-            return bytes.isEmpty() ? Optional.empty() : Optional.of(parser.of(bytes.get()));
-        } catch (JsonException | MalformedException e) {
-            throw new IOException("the state directory's " + name + " is damaged ("
-                    + e.getMessage() + "); " + CURE, e);
-        }
-    }
-
-    private static <T> T member(StateFiles files, String name, Parser<T> parser)
-            throws IOException {
-        return read(files, name, parser).orElseThrow(
-                () -> new IOException("the state directory lacks " + name + "; " + CURE));
-    }
-
     /// Returns the membership in the state directory; empty if the node is in no swarm.
     public static Optional<NodeState> read(StateFiles files) throws IOException {
-        return read(files, StateDir.NODE, bytes -> RecordCodec.fromBytes(NodeState.class, bytes))
-                .map(NodeState::withPort);
+        return NodeFiles.read(files, StateDir.NODE,
+                bytes -> RecordCodec.fromBytes(NodeState.class, bytes)).map(NodeState::withPort);
     }
 
     /// Adds the port if it is missing: the first release used one port for all
@@ -98,24 +60,6 @@ public record NodeState(NodeId node, String cluster, long joinedMs, long raftId,
     private NodeState withPort() {
         HostPort usual = new HostPort(addr, AdvertiseAddress.PORT);
         return port == 0 ? withAddress(usual, usual.text()) : this;
-    }
-
-    /// Returns the error for a directory that has the state of a member, but not this file.
-    public static String missing() {
-        return "the state directory lacks " + StateDir.NODE + " and holds a swarm's state; " + CURE;
-    }
-
-    /// Saves a certificate that a manager has signed, and returns the identity with its key.
-    public static Identity certify(StateFiles files, String certificate, SigningKey key)
-            throws IOException {
-        try {
-            Identity identity = Identity.fromPem(certificate, key);
-            files.replace(StateDir.CERTIFICATE, bytes(certificate));
-            return identity;
-        } catch (MalformedException e) {
-            throw new IOException("the certificate that the manager signed is of no use: "
-                    + e.getMessage(), e);
-        }
     }
 
     /// Saves the membership.
@@ -156,53 +100,5 @@ public record NodeState(NodeId node, String cluster, long joinedMs, long raftId,
     /// Whether the node is a member of raft.
     public boolean manager() {
         return raftId != 0;
-    }
-
-    /// Returns the key of an earlier membership, with which this machine is the same node again. It
-    /// may be used only in a swarm that has a record of that node: a removal revokes a lost key.
-    public static Optional<SigningKey> keptKey(StateFiles files) throws IOException {
-        return read(files, StateDir.NODE_KEY, bytes -> SigningKey.fromPem(text(bytes)));
-    }
-
-    /// Generates and saves the key of a new node.
-    public static SigningKey newKey(StateFiles files, SecureRandom random) throws IOException {
-        SigningKey key = SigningKey.generate(random);
-        files.replace(StateDir.NODE_KEY, bytes(key.pem()));
-        return key;
-    }
-
-    /// Returns the identity from the saved key and certificate.
-    public static Identity identity(StateFiles files) throws IOException {
-        SigningKey key = member(files, StateDir.NODE_KEY, bytes -> SigningKey.fromPem(text(bytes)));
-        return member(files, StateDir.CERTIFICATE, bytes -> Identity.fromPem(text(bytes), key));
-    }
-
-    /// Reads the epoch that the node follows. `changed` is called when a rival must be checked.
-    public static EpochTracker epochs(StateFiles files, Runnable changed) throws IOException {
-        SavedEpoch followed = read(files, StateDir.EPOCH,
-                bytes -> RecordCodec.fromBytes(SavedEpoch.class, bytes))
-                .orElse(SavedEpoch.NONE);
-        return new EpochTracker(followed, saved ->
-                files.replace(StateDir.EPOCH, RecordCodec.toBytes(saved, JsonView.LOG)), changed);
-    }
-
-    /// Saves another root certificate, which the node trusts from now on.
-    public static Certificate trust(StateFiles files, String pem) throws IOException {
-        files.replace(StateDir.ROOT, bytes(pem));
-        return root(files);
-    }
-
-    /// Returns the root certificate that the node trusts.
-    public static Certificate root(StateFiles files) throws IOException {
-        return member(files, StateDir.ROOT,
-                bytes -> Certificate.listFromPem(text(bytes)).getFirst());
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -46,7 +46,7 @@ public record Origin(String machine, long inode, String hostname, List<String> a
     }
 
     /// Records that this directory is a copy, although nothing on this host shows that.
-    public static void disclaim(NodeContext host) {
+    static void disclaim(NodeContext host) {
         try {
             Origin made = saved(host).orElse(here(host));
             host.files().replace(StateDir.ORIGIN, RecordCodec.toBytes(

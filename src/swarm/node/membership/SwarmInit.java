@@ -39,7 +39,7 @@ public record SwarmInit(SecureRandom random, Instant now) {
     public NodeState init(Route.Init wanted, HostPort addr, String listen, Wal wal,
             StateFiles files) throws IOException {
         RootCa root = root(wanted.spec().orElseGet(ClusterSpec::initial));
-        SigningKey key = NodeState.newKey(files, random);
+        SigningKey key = NodeFiles.createKey(files, random);
         SigningRequest request = SigningRequest.make(key, random);
         NodeState self = NodeState.firstManager(request, addr, listen, random)
                 .withDataPath(wanted.dataPathAddr());
@@ -47,8 +47,8 @@ public record SwarmInit(SecureRandom random, Instant now) {
         writeLog(wal, cluster, self, wanted.availability().orElse(Node.Availability.ACTIVE));
         String certificate =
                 ClusterCa.sign(cluster, request, NodeSubject.Role.MANAGER, now, random);
-        NodeState.trust(files, root.certificate().pem());
-        NodeState.certify(files, certificate, key);
+        NodeFiles.saveRoot(files, root.certificate().pem());
+        NodeFiles.saveCertificate(files, certificate, key);
         self.write(files);
         return self;
     }

@@ -48,14 +48,14 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
             throw new IOException("another machine is joining with this node's key; give each "
                     + "machine a state directory of its own");
         }
-        Certificate root = NodeState.trust(host.files(), joined.root());
+        Certificate root = NodeFiles.saveRoot(host.files(), joined.root());
         client.checkRoot(root);
         HostPort addr = advertised(leader.addr());
         if (joined.role() == Node.Role.MANAGER) {
             refuseLeadersAddress(addr.text(), leader.addr(), joined.managers());
         }
-        String node = NodeState.certify(host.files(), joined.certificate(), answer.key()).node()
-                .nodeId();
+        String node = NodeFiles.saveCertificate(host.files(), joined.certificate(), answer.key())
+                .node().nodeId();
         RemoteManagers managers = RemoteManagers.open(host.files(), host.log());
         managers.replace(joined.managers());
         NodeState state = new NodeState(new NodeId(node), joined.cluster(), answer.askedMs(), 0,
@@ -82,12 +82,12 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
 
     /// Sends the requests of the [JoinPlan].
     private Answer ask(JoinClient client) throws IOException {
-        Optional<SigningKey> key = NodeState.keptKey(host.files());
-        EpochTracker epochs = NodeState.epochs(host.files(), () -> { });
+        Optional<SigningKey> key = NodeFiles.readKey(host.files());
+        EpochTracker epochs = NodeFiles.openEpochs(host.files(), () -> { });
         JoinPlan plan = JoinPlan.first(key.isPresent(), Time.wall().toEpochMilli());
         while (true) {
             if (plan.makesKey()) {
-                key = Optional.of(NodeState.newKey(host.files(), host.random()));
+                key = Optional.of(NodeFiles.createKey(host.files(), host.random()));
             }
             LeaderRpc.FromLeader<RpcReply> leader =
                     client.join(wanted, key.orElseThrow(), plan, epochs);

@@ -35,6 +35,7 @@ import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.io.disk.Wal;
 import swarm.io.transport.SnapshotTransfer;
+import swarm.node.membership.NodeFiles;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.RemoteManagers;
 import swarm.node.membership.RpcDecision;
@@ -65,7 +66,7 @@ public record ForceNewCluster(SecureRandom random, Instant now, int segmentBytes
                 new Survivor(self.node(), new Node.Manager(self.raftId(), self.advertised()));
         View state = rewriteLog(log, seal, survivor, newest, (next, former) -> {
             certify(files, next);
-            NodeState.epochs(files, () -> { }).leaveBehind(former);
+            NodeFiles.openEpochs(files, () -> { }).leaveBehind(former);
         });
         files.replace(StateDir.MANAGERS, RemoteManagers.bytes(RpcDecision.managers(state)));
     }
@@ -122,9 +123,9 @@ public record ForceNewCluster(SecureRandom random, Instant now, int segmentBytes
 
     /// Signs a new certificate for the manager if its own is out of date or is a worker's.
     private void certify(StateFiles files, View view) throws IOException {
-        Identity shown = NodeState.identity(files);
+        Identity shown = NodeFiles.readIdentity(files);
         if (shown.outOfDateAt(now) || !shown.node().manager()) {
-            NodeState.certify(files,
+            NodeFiles.saveCertificate(files,
                     ClusterCa.signOwn(view.cluster().orElseThrow(), shown, now, random),
                     shown.key());
         }

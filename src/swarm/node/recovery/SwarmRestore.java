@@ -36,6 +36,7 @@ import swarm.io.disk.StateFiles;
 import swarm.io.disk.Wal;
 import swarm.node.membership.AdvertiseAddress;
 import swarm.node.membership.JoinClient;
+import swarm.node.membership.NodeFiles;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
 import swarm.runtime.IoAction;
@@ -74,8 +75,8 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
         NodeState self = new NodeState(id, cluster.id(), 0, random.nextLong(1, Long.MAX_VALUE),
                 addr.host(), addr.port(), listen, formerDataPath(wanted.backup(), id, host))
                 .withDataPath(wanted.init().dataPathAddr());
-        NodeState.trust(files, cluster.tlsInfo().trustRoot());
-        NodeState.certify(files,
+        NodeFiles.saveRoot(files, cluster.tlsInfo().trustRoot());
+        NodeFiles.saveCertificate(files,
                 ClusterCa.sign(cluster, request, NodeSubject.Role.MANAGER, now, random), key);
         View view = withNode(wanted.backup(), self, host, now);
         Wal.create(log, seal, Wal.SEGMENT_BYTES).close();
@@ -113,13 +114,13 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
     }
 
     private SigningKey key(View backup) throws IOException {
-        return keptNode(backup, files).isPresent() ? NodeState.keptKey(files).orElseThrow()
-                : NodeState.newKey(files, random);
+        return keptNode(backup, files).isPresent() ? NodeFiles.readKey(files).orElseThrow()
+                : NodeFiles.createKey(files, random);
     }
 
     /// Returns the node of the backup whose key this machine still has.
     static Optional<NodeId> keptNode(View backup, StateFiles files) throws IOException {
-        return NodeState.keptKey(files).map(key -> new NodeId(SigningRequest.idOf(key.publicKey())))
+        return NodeFiles.readKey(files).map(key -> new NodeId(SigningRequest.idOf(key.publicKey())))
                 .filter(id -> backup.node(id).isPresent());
     }
 

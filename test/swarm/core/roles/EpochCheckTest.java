@@ -21,7 +21,7 @@ import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.io.wire.EpochTracker;
 import swarm.io.wire.GreetingExchange;
-import swarm.node.membership.NodeState;
+import swarm.node.membership.NodeFiles;
 
 /// Whether a node follows a manager of another epoch, case by case. The node's managers are at the
 /// addresses "peer" and "third". `SplitSimulationSlow` has the cases that need real logs.
@@ -227,10 +227,10 @@ class EpochCheckTest {
     /// Release 2 ended a forced manager on the word of its old swarm.
     @Test void forcedManagerThatWasOverruledResumesItsOwnEpoch() throws IOException {
         StateFiles files = new StateFiles(new SimDisk(1));
-        NodeState.epochs(files, () -> { }).adoptOwn(TWO);
-        NodeState.epochs(files, () -> { }).follow(ONE);
+        NodeFiles.openEpochs(files, () -> { }).adoptOwn(TWO);
+        NodeFiles.openEpochs(files, () -> { }).follow(ONE);
         files.replace("led.json", "damaged".getBytes(StandardCharsets.UTF_8));
-        EpochTracker again = NodeState.epochs(files, () -> { });
+        EpochTracker again = NodeFiles.openEpochs(files, () -> { });
         again.adoptOwn(TWO);
         assertEquals(new SavedEpoch(TWO, Optional.empty()), again.saved());
         assertFalse(new String(files.read(StateDir.EPOCH).orElseThrow(), StandardCharsets.UTF_8)

@@ -35,7 +35,7 @@ import swarm.io.disk.Seal;
 import swarm.io.disk.StateFiles;
 import swarm.io.disk.Wal;
 import swarm.node.membership.Credentials;
-import swarm.node.membership.NodeState;
+import swarm.node.membership.NodeFiles;
 import swarm.node.membership.RemoteManagers;
 import swarm.node.membership.SwarmInit;
 import swarm.runtime.EventLog;
@@ -159,8 +159,8 @@ class CopyOnWriteTest {
         new SwarmInit(random, Instant.EPOCH).init(new Route.Init("", "", "", 0, false,
                 Optional.empty(), false, Optional.empty(), List.of(), 0),
                 new HostPort("10.0.0.1", 2377), "10.0.0.1:2377", wal, files);
-        Credentials credentials = new Credentials(NodeState.identity(files), NodeState.root(files),
-                NodeState.epochs(files, () -> { }), files, random);
+        Credentials credentials = new Credentials(NodeFiles.readIdentity(files),
+                NodeFiles.readRoot(files), NodeFiles.openEpochs(files, () -> { }), files, random);
         String before = credentials.tlsInfo().trustRoot();
         String next = RootCa.generate(Instant.EPOCH, random).certificate().pem();
         full = true;
@@ -173,7 +173,7 @@ class CopyOnWriteTest {
         full = false;
         root.retry();
         assertEquals(next, credentials.tlsInfo().trustRoot());
-        assertEquals(next, NodeState.root(files).pem());
+        assertEquals(next, NodeFiles.readRoot(files).pem());
         assertFalse(root.pending());
     }
 

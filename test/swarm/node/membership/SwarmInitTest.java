@@ -39,6 +39,6 @@ class SwarmInitTest {
                     new HostPort("10.0.0.1", 2377), "10.0.0.1:2377", wal, files);
         }
         assertEquals(NOW.plus(Duration.ofHours(2)),
-                NodeState.identity(files).certificate().notAfter());
+                NodeFiles.readIdentity(files).certificate().notAfter());
     }
 }

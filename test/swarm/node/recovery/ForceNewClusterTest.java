@@ -44,6 +44,7 @@ import swarm.io.disk.StateFiles;
 import swarm.io.disk.Wal;
 import swarm.io.transport.SnapshotTransfer;
 import swarm.node.manager.Round;
+import swarm.node.membership.NodeFiles;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.SwarmInit;
 
@@ -223,10 +224,10 @@ class ForceNewClusterTest {
         state.force(NOW, Epoch.NONE);
         assertArrayEquals(before, state.files.read(StateDir.CERTIFICATE).orElseThrow());
         Instant late = NOW.plus(Duration.ofDays(100));
-        assertTrue(NodeState.identity(state.files).outOfDateAt(late));
+        assertTrue(NodeFiles.readIdentity(state.files).outOfDateAt(late));
         state.force(late, Epoch.NONE);
-        assertFalse(NodeState.identity(state.files).outOfDateAt(late));
-        assertEquals(state.nodeState.node().text(), NodeState.identity(state.files).node()
+        assertFalse(NodeFiles.readIdentity(state.files).outOfDateAt(late));
+        assertEquals(state.nodeState.node().text(), NodeFiles.readIdentity(state.files).node()
                 .nodeId());
     }
 }

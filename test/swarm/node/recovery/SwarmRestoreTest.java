@@ -38,6 +38,7 @@ import swarm.io.disk.Snapshots;
 import swarm.io.disk.StateFiles;
 import swarm.io.disk.Wal;
 import swarm.io.transport.SnapshotTransfer;
+import swarm.node.membership.NodeFiles;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.SwarmInit;
 import swarm.runtime.IoAction;
@@ -124,7 +125,7 @@ class SwarmRestoreTest {
             files.crash();
             Optional<NodeState> state = NodeState.read(new StateFiles(files));
             if (state.isPresent()) {
-                NodeState.identity(new StateFiles(files));
+                NodeFiles.readIdentity(new StateFiles(files));
             } else {
                 assertFalse(done, "what was done is durable");
             }
