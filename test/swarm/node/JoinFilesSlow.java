@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import swarm.core.model.Cluster;
 import swarm.io.disk.StateDir;
 
-/// A join writes its files in the order of the table in src/README.md.
+/// A join writes its files in the order of the table in swarm-state(5).
 class JoinFilesSlow {
-    private static final Path TOUR =
-            Path.of(System.getProperty("test.dir")).resolveSibling("src/README.md");
+    private static final Path PAGE =
+            Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-state.5");
 
-    @Test void workerAndManagerWriteTheFilesOfTheTour(@TempDir Path dir)
+    @Test void workerAndManagerWriteTheFilesOfTheManual(@TempDir Path dir)
             throws IOException, InterruptedException {
         try (LoopbackNode first = new LoopbackNode(dir.resolve("first")).init()) {
             Cluster.JoinTokens tokens = first.cluster().joinTokens();
@@ -34,8 +34,8 @@ class JoinFilesSlow {
     }
 
     private static List<String> listed(String role) throws IOException {
-        return Pattern.compile("(?m)^\\| (?:both|" + role + ") \\| `([\\w.]+)/?` \\|")
-                .matcher(Files.readString(TOUR)).results().map(row -> row.group(1)).toList();
+        return Pattern.compile("(?m)^(?:both|" + role + ")\\|([\\w.]+)/?\\|")
+                .matcher(Files.readString(PAGE)).results().map(row -> row.group(1)).toList();
     }
 
     /// Returns the names that appear in the state directory, up to that of the membership. A file
