@@ -9,9 +9,22 @@ import swarm.core.model.TaskId;
 /// The node with a slot's local data. It is stored before a task may start there.
 ///
 /// - `moved`: the operator has chosen the node, and no task has taken over since.
-/// - `claimant`: the slot's first task, while it has a role and no other one was started.
+/// - `claimant`: the slot's first task, while it is current or candidate and no other task was
+///   started. If the node rejects that task, nothing was written, and the home is deleted.
 /// - `visited`: the other nodes on which the slot may have written since the operator's last move.
 /// - `beforeUpdate`: the home that the slot's last update has excluded. A rollback leads there.
+///
+/// An example, with the tasks t1 to t3 and the nodes A to C:
+///
+/// ```text
+/// event                              node  claimant  visited  beforeUpdate
+/// t1 may start on A                  A     t1
+/// A rejects t1: the home is deleted
+/// t2 may start on B                  B     t2
+/// an update excludes B, t3 is on C   B               C        B
+/// t3 is stable                       C               B        B
+/// a rollback begins                  B               C        B
+/// ```
 public record Home(NodeId node, boolean moved, Optional<TaskId> claimant, List<NodeId> visited,
         Optional<NodeId> beforeUpdate) {
 

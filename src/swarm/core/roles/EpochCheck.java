@@ -24,6 +24,26 @@ import swarm.core.protocol.Greeting;
 ///
 /// A node that finds its own epoch going on refuses the rival for good. Only a user ends it then.
 ///
+/// The first row that applies gives the verdict. A *peer* is a manager that has replied with this
+/// node's epoch. A manager whose log is superseded counts as a worker.
+///
+/// ```text
+/// method     condition                                                    verdict
+/// asWitness  the rival's epoch is not higher or was refused; it leads     REFUSE
+///            the same, and it does not lead                               WAIT
+/// judge      the survey has left out one of this node's managers          WAIT
+///            no address of these managers has the rival's epoch           REFUSE
+/// continues  this node or a peer leads                                    REFUSE
+///            the rival has refused this epoch, or a peer the rival's      REFUSE
+/// asWorker   a worker that has no peer, and that no manager serves        FOLLOW
+///            any other worker                                             WAIT
+/// judge      this manager is not paused                                   WAIT
+/// asManager  the survey began before the pause, or a peer has a leader    WAIT
+///            the rival lacks a write, or a peer has not sent its writes   REFUSE
+///            a peer has a write that the rival was not asked about        WAIT
+///            otherwise                                                    FOLLOW
+/// ```
+///
 /// A rival has a prefix of the writes in a log or lacks the last ones, so the last ones are
 /// compared, by request id. The store keeps these ids in snapshots and backups, and across epochs.
 ///
@@ -43,7 +63,7 @@ final class EpochCheck {
     private Optional<Survey> running = Optional.empty();
     private long surveyAt;
     /// The last writes of the other managers of this epoch, from the previous survey.
-    private final TreeSet<String> othersWrites = new TreeSet<>();
+    private final TreeSet<String> peersWrites = new TreeSet<>();
 
     long deadline() {
         return running.isPresent() ? NEVER : surveyAt;
@@ -67,7 +87,7 @@ final class EpochCheck {
         }
         if (!addrs.isEmpty()) {
             running = Optional.of(new Survey(List.copyOf(addrs), epochs.paused().map(own ->
-                    Stream.concat(own.lastWrites().get().stream(), othersWrites.stream())
+                    Stream.concat(own.lastWrites().get().stream(), peersWrites.stream())
                             .distinct().toList())));
         }
         return running.map(survey ->
@@ -80,14 +100,14 @@ final class EpochCheck {
         running = Optional.empty();
         EpochStatus epochs = self.epochs();
         surveyAt = Math.min(surveyAt, now + (epochs.isOpen() ? OPEN_MS : WATCH_MS));
-        List<Greeting> others = replies.values().stream()
+        List<Greeting> peers = replies.values().stream()
                 .filter(reply -> reply.epoch().equals(epochs.saved().epoch())).toList();
-        othersWrites.clear();
-        others.forEach(other -> other.writes().ifPresent(othersWrites::addAll));
+        peersWrites.clear();
+        peers.forEach(peer -> peer.writes().ifPresent(peersWrites::addAll));
         List<RoleOutput> out = new ArrayList<>();
-        for (Greeting rival : replies.values().stream().filter(reply -> !others.contains(reply)
+        for (Greeting rival : replies.values().stream().filter(reply -> !peers.contains(reply)
                 && !reply.epoch().equals(Epoch.NONE)).toList()) {
-            switch (judge(rival, self, survey, replies, others)) {
+            switch (judge(rival, self, survey, replies, peers)) {
                 case FOLLOW -> {
                     return List.of(new RoleOutput.Follow(rival.epoch()));
                 }
@@ -98,9 +118,10 @@ final class EpochCheck {
         return out;
     }
 
-    /// Decides about one rival. `others` are the replies from this node's own epoch.
+    /// Decides about one rival. `peers` are the replies from this node's own epoch, and
+    /// `self.others()` the addresses of its managers.
     private Verdict judge(Greeting rival, RoleMachine.Self self, Survey survey,
-            TreeMap<String, Greeting> replies, List<Greeting> others) {
+            TreeMap<String, Greeting> replies, List<Greeting> peers) {
         EpochStatus epochs = self.epochs();
         if (!epochs.saved().mayFollow(rival.epoch())) {
             return asWitness(rival);
@@ -110,13 +131,13 @@ final class EpochCheck {
         }
         List<Epoch> atManagers = self.others().stream().filter(replies::containsKey)
                 .map(addr -> replies.get(addr).epoch()).toList();
-        if (!atManagers.contains(rival.epoch()) || continues(epochs, rival, others)) {
+        if (!atManagers.contains(rival.epoch()) || continues(epochs, rival, peers)) {
             return Verdict.REFUSE;
         }
         if (self.member().raftId() == 0 || self.superseded()) {
-            return asWorker(self, others);
+            return asWorker(self, peers);
         }
-        return epochs.paused().isEmpty() ? Verdict.WAIT : asManager(survey, rival, others);
+        return epochs.paused().isEmpty() ? Verdict.WAIT : asManager(survey, rival, peers);
     }
 
     /// Records that a rival which this node cannot follow has led beside it. Nodes of the rival's
@@ -127,10 +148,10 @@ final class EpochCheck {
 
     /// Whether this node's epoch continues next to the rival's. A follower's leader proves nothing:
     /// a follower still has one for a second after it was lost.
-    private static boolean continues(EpochStatus epochs, Greeting rival, List<Greeting> others) {
+    private static boolean continues(EpochStatus epochs, Greeting rival, List<Greeting> peers) {
         return epochs.leader() == Greeting.Leader.SELF || hasRefused(rival, epochs.saved().epoch())
-                || others.stream().anyMatch(other ->
-                        leads(other) || hasRefused(other, rival.epoch()));
+                || peers.stream().anyMatch(peer ->
+                        leads(peer) || hasRefused(peer, rival.epoch()));
     }
 
     private static boolean leads(Greeting greeting) {
@@ -143,20 +164,20 @@ final class EpochCheck {
                 .isPresent();
     }
 
-    private static Verdict asWorker(RoleMachine.Self self, List<Greeting> others) {
-        return others.isEmpty() && !self.served() ? Verdict.FOLLOW : Verdict.WAIT;
+    private static Verdict asWorker(RoleMachine.Self self, List<Greeting> peers) {
+        return peers.isEmpty() && !self.served() ? Verdict.FOLLOW : Verdict.WAIT;
     }
 
-    private Verdict asManager(Survey survey, Greeting rival, List<Greeting> others) {
-        if (survey.writes().isEmpty() || others.stream().flatMap(other -> other.manager().stream())
-                .anyMatch(other -> other.leader() != Greeting.Leader.NONE)) {
+    private Verdict asManager(Survey survey, Greeting rival, List<Greeting> peers) {
+        if (survey.writes().isEmpty() || peers.stream().flatMap(peer -> peer.manager().stream())
+                .anyMatch(peer -> peer.leader() != Greeting.Leader.NONE)) {
             return Verdict.WAIT;
         }
         // A manager that does not tell its writes may have any.
         if (!rival.writes().equals(survey.writes())
-                || others.stream().anyMatch(other -> other.writes().isEmpty())) {
+                || peers.stream().anyMatch(peer -> peer.writes().isEmpty())) {
             return Verdict.REFUSE;
         }
-        return survey.writes().get().containsAll(othersWrites) ? Verdict.FOLLOW : Verdict.WAIT;
+        return survey.writes().get().containsAll(peersWrites) ? Verdict.FOLLOW : Verdict.WAIT;
     }
 }
