@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.model.Backend;
@@ -119,22 +120,79 @@ public final class TestObjects {
 
     /// Returns a task that has these secrets as files with their names.
     public static Task task(String id, String node, List<Dependency> secrets) {
-        ContainerSpec plain = container("busybox", "run");
-        return task(id, node, new ContainerSpec(plain.image(), plain.labels(), List.of(),
-                plain.args(), "", List.of("A=1"), "", "", List.of(), "", false, false, false,
-                List.of(), Optional.empty(), Optional.empty(), List.of(), Optional.empty(),
-                secrets.stream().map(secret -> new FileReference.Secret(Optional.of(
-                        new FileReference.Target(secret.id(), "0", "0", 0440)), secret.id(),
-                        secret.spec().name())).toList(), List.of(), "", Optional.empty(),
-                new TreeMap<>(), List.of(), List.of(), List.of(), "", Optional.empty(), 0),
-                RestartPolicy.DEFAULTS);
+        List<FileReference.Secret> files = secrets.stream().map(secret -> new FileReference.Secret(
+                Optional.of(new FileReference.Target(secret.id(), "0", "0", 0440)), secret.id(),
+                secret.spec().name())).toList();
+        ContainerSpec spec = new Container("busybox", "run").secrets(files).build();
+        return task(id, node, spec.withEnv(List.of("A=1")), RestartPolicy.DEFAULTS);
     }
 
     public static ContainerSpec container(String image, String... args) {
-        return new ContainerSpec(image, new TreeMap<>(), List.of(), List.of(args), "", List.of(),
-                "", "", List.of(), "", false, false, false, List.of(), Optional.empty(),
-                Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), "",
-                Optional.empty(), new TreeMap<>(), List.of(), List.of(), List.of(), "",
-                Optional.empty(), 0);
+        return new Container(image, args).build();
+    }
+
+    /// Returns a container with a value in most fields.
+    public static ContainerSpec fullContainer() {
+        return new ContainerSpec("registry.example/app:1@sha256:" + "0".repeat(64),
+                new TreeMap<>(Map.of("label", "value")), List.of("/bin/app"),
+                List.of("serve", "--all"), "host", List.of(),
+                "/srv", "1000:1000", List.of("audio"), "SIGQUIT", true, true, true,
+                List.of(new Mount(Optional.of(Mount.Type.TMPFS), "", "/tmp", true, "",
+                        Optional.empty(), Optional.empty(),
+                        Optional.of(new Mount.TmpfsOptions(1 << 20, 0700, List.of())))),
+                Optional.of(0L), Optional.of(new ContainerSpec.Healthcheck(
+                        List.of("CMD", "true"), 1, 2, 3, 4, 5)), List.of("a:10.0.0.1"),
+                Optional.of(new ContainerSpec.DnsConfig(List.of("10.0.0.53"), List.of("lan"),
+                        List.of())), List.of(new FileReference.Secret(Optional.of(
+                        new FileReference.Target("key", "1", "2", 0400)), "id", "key")),
+                List.of(new FileReference.Config(Optional.empty(), "id", "page")), "default",
+                Optional.of(false), new TreeMap<>(Map.of("net.core.x", "1")),
+                List.of("CAP_NET_RAW"), List.of("CAP_CHOWN"),
+                List.of(new ContainerSpec.Ulimit("nofile", 2, 1)), "c2VjcmV0", Optional.empty(), 0);
+    }
+
+    /// Builds a [ContainerSpec]. No other file of the tests calls that record's constructor, so a
+    /// new field changes only this one.
+    public static final class Container {
+        private final String image;
+        private final List<String> args;
+        /// The fields of these names; empty or false unless they were set.
+        private String dir = "";
+        private String stopSignal = "";
+        private boolean tty;
+        private List<FileReference.Secret> secrets = List.of();
+
+        public Container(String image, String... args) {
+            this.image = image;
+            this.args = List.of(args);
+        }
+
+        public Container dir(String path) {
+            dir = path;
+            return this;
+        }
+
+        public Container stopSignal(String name) {
+            stopSignal = name;
+            return this;
+        }
+
+        public Container tty() {
+            tty = true;
+            return this;
+        }
+
+        Container secrets(List<FileReference.Secret> files) {
+            secrets = files;
+            return this;
+        }
+
+        public ContainerSpec build() {
+            return new ContainerSpec(image, new TreeMap<>(), List.of(), args, "", List.of(), dir,
+                    "", List.of(), stopSignal, tty, false, false, List.of(), Optional.empty(),
+                    Optional.empty(), List.of(), Optional.empty(), secrets, List.of(), "",
+                    Optional.empty(), new TreeMap<>(), List.of(), List.of(), List.of(), "",
+                    Optional.empty(), 0);
+        }
     }
 }

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sim.TestObjects;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -294,12 +294,9 @@ class DockerEngineSlow {
         Lab.await("it ends", () -> !inspected(plain).alive());
         String frames = logs(plain, true);
         assertTrue(frames.contains("1out\n") && frames.contains("2err\n"), frames);
-        ContainerSpec spec = Specs.spec(List.of(), "", "sh", "-c", "echo a; printf b");
-        String terminal = created(Specs.request("two", new ContainerSpec(spec.image(),
-                spec.labels(), spec.command(), spec.args(), "", List.of(), "", "", List.of(), "",
-                true, false, false, List.of(), Optional.empty(), Optional.empty(), List.of(),
-                Optional.empty(), List.of(), List.of(), "", Optional.empty(), new TreeMap<>(),
-                List.of(), List.of(), List.of(), "", Optional.empty(), 0)));
+        ContainerSpec spec = new TestObjects.Container("busybox:lab", "sh", "-c",
+                "echo a; printf b").tty().build();
+        String terminal = created(Specs.request("two", spec));
         done(new EngineCall.Start(terminal));
         Lab.await("it ends", () -> !inspected(terminal).alive());
         assertEquals("1a\r\n1b", logs(terminal, false));

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import sim.TestObjects;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.HostSettings;
@@ -18,19 +19,11 @@ public final class Specs {
     private Specs() { }
 
     static ContainerSpec spec(List<String> env, String dir, String... args) {
-        return new ContainerSpec("busybox:lab", new TreeMap<>(), List.of(), List.of(args), "", env,
-                dir, "", List.of(), "", false, false, false, List.of(), Optional.empty(),
-                Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), "",
-                Optional.empty(), new TreeMap<>(), List.of(), List.of(), List.of(), "",
-                Optional.empty(), 0);
+        return new TestObjects.Container("busybox:lab", args).dir(dir).build().withEnv(env);
     }
 
     static ContainerSpec stoppedBy(String signal, String... args) {
-        return new ContainerSpec("busybox:lab", new TreeMap<>(), List.of(), List.of(args), "",
-                List.of(), "", "", List.of(), signal, false, false, false, List.of(),
-                Optional.empty(), Optional.empty(), List.of(), Optional.empty(), List.of(),
-                List.of(), "", Optional.empty(), new TreeMap<>(), List.of(), List.of(), List.of(),
-                "", Optional.empty(), 0);
+        return new TestObjects.Container("busybox:lab", args).stopSignal(signal).build();
     }
 
     static EngineCall.ContainerRequest request(String name, ContainerSpec spec) {

@@ -18,9 +18,7 @@ import run.Fuzz;
 import sim.TestObjects;
 import swarm.core.model.Backend;
 import swarm.core.model.ContainerSpec;
-import swarm.core.model.FileReference;
 import swarm.core.model.LogOptions;
-import swarm.core.model.Mount;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -159,31 +157,9 @@ class AgentMessageTest {
 
     /// Returns a task with a value in most fields, and this many bytes of environment.
     private static Task full(String id, int bytes) {
-        ContainerSpec plain =
-                TestObjects.container("registry.example/app:1@sha256:" + "0".repeat(64),
-                        "serve", "--all");
-        ContainerSpec spec = new ContainerSpec(plain.image(), one("label", "value"),
-                List.of("/bin/app"), plain.args(), "host", List.of("BIG=" + "x".repeat(bytes)),
-                "/srv", "1000:1000", List.of("audio"), "SIGQUIT", true, true, true,
-                List.of(new Mount(Optional.of(Mount.Type.TMPFS), "", "/tmp", true, "",
-                        Optional.empty(), Optional.empty(),
-                        Optional.of(new Mount.TmpfsOptions(1 << 20, 0700, List.of())))),
-                Optional.of(0L), Optional.of(new ContainerSpec.Healthcheck(
-                        List.of("CMD", "true"), 1, 2, 3, 4, 5)), List.of("a:10.0.0.1"),
-                Optional.of(new ContainerSpec.DnsConfig(List.of("10.0.0.53"), List.of("lan"),
-                        List.of())), List.of(new FileReference.Secret(Optional.of(
-                        new FileReference.Target("key", "1", "2", 0400)), "id", "key")),
-                List.of(new FileReference.Config(Optional.empty(), "id", "page")), "default",
-                Optional.of(false), one("net.core.x", "1"), List.of("CAP_NET_RAW"),
-                List.of("CAP_CHOWN"),
-                List.of(new ContainerSpec.Ulimit("nofile", 2, 1)), "c2VjcmV0", Optional.empty(), 0);
+        ContainerSpec spec =
+                TestObjects.fullContainer().withEnv(List.of("BIG=" + "x".repeat(bytes)));
         return TestObjects.task(id, "n1", spec, RestartPolicy.DEFAULTS)
                 .withStatus(TaskStatus.of(AT, TaskState.RUNNING, "started").withAppliedAt(AT));
-    }
-
-    private static TreeMap<String, String> one(String key, String value) {
-        TreeMap<String, String> map = new TreeMap<>();
-        map.put(key, value);
-        return map;
     }
 }
