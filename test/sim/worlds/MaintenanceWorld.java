@@ -91,7 +91,8 @@ public final class MaintenanceWorld {
     /// One more log entry can decide which of two reports arrives first. So a difference between
     /// the worlds counts only if they also differ on hosts of another speed. Replicas that
     /// end together are placed in the order of their reports, which one more call to an engine can
-    /// change at any speed. So on those hosts they may exchange their places, which ends the play.
+    /// change at any speed. So on those hosts they may exchange their places. The worlds can no
+    /// longer be compared then, and the oracle checks the remaining steps of each.
     public static String run(long seed) {
         Comparison first = compare(seed, ClusterWorld::steady);
         if (first.agrees) {
@@ -125,9 +126,13 @@ public final class MaintenanceWorld {
             if (difference.isPresent()) {
                 boolean exchanged = difference(ofAnyReplica(expected), ofAnyReplica(actual))
                         .isEmpty();
-                return new Comparison(false, exchanged, other.variant + " changes a decision: "
-                        + difference.get().what + plain.story.all() + "\nand in the other world:"
-                        + other.story.lastStep());
+                String text = other.variant + " changes a decision: " + difference.get().what
+                        + plain.story.all() + "\nand in the other world:" + other.story.lastStep();
+                if (exchanged) {
+                    plain.playFrom(step + 1);
+                    other.playFrom(step + 1);
+                }
+                return new Comparison(false, exchanged, text);
             }
             events += expected.size();
             electSameLeader(List.of(plain, other));
@@ -171,6 +176,12 @@ public final class MaintenanceWorld {
             }
         }
         return left.stream().findFirst();
+    }
+
+    private void playFrom(int first) {
+        for (int step = first; step <= STEPS; step++) {
+            play(step);
+        }
     }
 
     private List<Decision> play(int step) {
