@@ -10,6 +10,7 @@ import e2e.Lab;
 import e2e.OccupiedAddress;
 import e2e.TempDirectory;
 import e2e.TestEngine;
+import e2e.engine.EngineProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.AutoClose;
@@ -60,6 +61,23 @@ class FailedRecoverySlow {
             host.with("docker", "run", "--rm", "--network", "none", "--volume",
                     volume(host) + ":/data", "busybox:lab", "ls", "/data/old", "/data/new").ok();
             assertTrue(runs(second, spared));
+        }
+    }
+
+    @Test
+    void recoveredEngineLosesTheOldWriterBeforeItGetsANewOne() throws IOException {
+        try (EngineProxy engine = new EngineProxy(TestEngine.address());
+                Lab leader = Lab.ofProcesses().start();
+                Lab host = Lab.ofContainers(engine.host()).start()) {
+            joinAsWorker(leader.init(), host);
+            String slowToStop = runTask(leader, host, "echo stopping");
+            loseState(host);
+            engine.set(EngineProxy.Condition.GONE);
+            joinAsWorker(leader, host);
+
+            engine.set(EngineProxy.Condition.WELL);
+            runTask(leader, host, "exit");
+            assertFalse(runs(host, slowToStop));
         }
     }
 

@@ -104,23 +104,6 @@ class FailedRecoverySoak {
     }
 
     @Test
-    void recoveredEngineLosesTheOldWriterBeforeItGetsANewOne() throws IOException {
-        try (EngineProxy engine = new EngineProxy(TestEngine.address());
-                Lab leader = Lab.ofProcesses().start();
-                Lab host = Lab.ofContainers(engine.host()).start()) {
-            joinAsWorker(leader.init(), host);
-            String slowToStop = runTask(leader, host, "echo stopping");
-            loseState(host);
-            engine.set(EngineProxy.Condition.GONE);
-            joinAsWorker(leader, host);
-
-            engine.set(EngineProxy.Condition.WELL);
-            runTask(leader, host, "exit");
-            assertFalse(runs(host, slowToStop));
-        }
-    }
-
-    @Test
     void restoreWithoutAnEngineRemovesTheContainersLater() throws IOException {
         try (EngineProxy engine = new EngineProxy(TestEngine.address());
                 Lab host = Lab.ofContainers(engine.host()).start()) {

@@ -8,6 +8,7 @@ import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
@@ -70,6 +71,22 @@ class ManySlow {
     }
 
     @Order(3)
+    @Test
+    void tasksOfALostWorkerAreRescheduled() throws IOException {
+        int worker = 4;
+        shared.createWeb(0);
+        assertTrue(shared.runningTasks(0).containsValue(shared.id(worker)));
+        shared.node(worker).killWithTasks();
+        shared.awaitStates(() -> new TreeMap<>(Map.of(worker, "down")));
+        TreeMap<String, String> moved = shared.awaitRescheduled(0, worker);
+        shared.start(worker);
+        shared.awaitStates(TreeMap::new);
+        assertEquals(moved, shared.runningTasks(0), "no task moves back");
+        shared.node(0).swarm("service", "rm", "web").ok();
+        Lab.await("the tasks end", () -> shared.runningTasks(0).isEmpty());
+    }
+
+    @Order(4)
     @Test
     void killedLeaderIsReplacedAndOnlyItsTasksAreRescheduled() throws Exception {
         shared.createWeb(1);

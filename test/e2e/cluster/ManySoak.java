@@ -6,10 +6,8 @@ import e2e.ApiClient;
 import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.ClusterSpec;
 
@@ -50,20 +48,6 @@ class ManySoak {
             }
             cluster.awaitStates(TreeMap::new);
             assertEquals(before, cluster.runningTasks(1), cluster.logs());
-        }
-    }
-
-    @Test
-    void tasksOfALostWorkerAreRescheduled() throws IOException {
-        try (TestCluster cluster = TestCluster.of(1, 2)) {
-            cluster.createWeb(0);
-            cluster.node(2).killWithTasks();
-            cluster.awaitStates(() -> new TreeMap<>(Map.of(2, "down")));
-            cluster.awaitRescheduled(0, 2);
-            cluster.start(2);
-            cluster.awaitStates(TreeMap::new);
-            assertEquals(new TreeSet<>(List.of(cluster.id(0), cluster.id(1))),
-                    new TreeSet<>(cluster.runningTasks(0).values()));
         }
     }
 

@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A real engine that hangs, and containers that are changed without the daemon. The API shows the
-/// true state within seconds, tasks are replaced, nothing is left over, and the daemon survives.
+/// A real engine that hangs or crashes, and containers that are changed without the daemon. The API
+/// shows the true state within seconds, tasks are replaced, nothing is left over, and the daemon
+/// survives.
 class TaskStateSlow extends SleepersOnEngine {
     @Test
     void killedRemovedAndPausedContainersAreShownAndReplaced() throws IOException {
@@ -38,5 +39,13 @@ class TaskStateSlow extends SleepersOnEngine {
     @Test
     void engineThatHangsChangesNothing() throws IOException {
         through(EngineProxy.Condition.HANGS);
+    }
+
+    @Test
+    void containersAreReplacedAfterAnEngineCrash() throws IOException {
+        service.awaitRunning();
+        engine.crash();
+        service.awaitRunning();
+        assertNothingIsLeft();
     }
 }

@@ -32,12 +32,4 @@ class TaskStateSoak extends SleepersOnEngine {
         assertReplaced(before.get(0), before, service.awaitRunning());
         assertNothingIsLeft();
     }
-
-    @Test
-    void containersAreReplacedAfterAnEngineCrash() throws IOException {
-        service.awaitRunning();
-        engine.crash();
-        service.awaitRunning();
-        assertNothingIsLeft();
-    }
 }

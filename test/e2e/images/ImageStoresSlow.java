@@ -28,6 +28,27 @@ class ImageStoresSlow extends ImageStoreHosts {
         service(CLASSIC, "rm app");
     }
 
+    /// No other node has a copy.
+    @Test
+    void aRebuildLeavesTheImageOfARestartAndOfARollbackUntilTheServiceIsRemoved()
+            throws IOException {
+        build(CONTAINERD, "kept", "1");
+        String first = idOf(CONTAINERD, "kept");
+        create(CONTAINERD, "kept", "--constraint node.hostname==node0 kept");
+        build(CONTAINERD, "kept", "2");
+        Lab.await("the first build runs", () -> versions(CONTAINERD, "kept").equals("1"));
+        sh(CONTAINERD, "docker rm -f $(docker ps -q -f name=^kept[.])");
+        Lab.await("it runs again", () -> versions(CONTAINERD, "kept").equals("1"));
+        service(CONTAINERD, "update -d --force kept");
+        build(CONTAINERD, "kept", "3");
+        Lab.await("the second build runs", () -> versions(CONTAINERD, "kept").equals("2"));
+        service(CONTAINERD, "rollback -d kept");
+        Lab.await("the first build is back", () -> versions(CONTAINERD, "kept").equals("1"));
+        service(CONTAINERD, "rm kept");
+        Lab.await("it is released", () -> !idOf(CONTAINERD, "").contains(first));
+        assertNotEquals("", idOf(CONTAINERD, "kept"), "the image with the user's tag stays");
+    }
+
     /// The engine drops the published port of a container in the host's network.
     @Test
     void statusWarnsOfAMissedVolumeAndADroppedSettingWithoutFailing() throws IOException {

@@ -12,29 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// The image that a service runs after rebuilds, deletions, deployments of a stack and pushes.
+/// The image that a service runs after deletions, deployments of a stack and pushes.
 class ImageStoresSoak extends ImageStoreHosts {
-    /// No other node has a copy.
-    @Test
-    void aRebuildLeavesTheImageOfARestartAndOfARollbackUntilTheServiceIsRemoved()
-            throws IOException {
-        build(CONTAINERD, "kept", "1");
-        String first = idOf(CONTAINERD, "kept");
-        create(CONTAINERD, "kept", "--constraint node.hostname==node0 kept");
-        build(CONTAINERD, "kept", "2");
-        Lab.await("the first build runs", () -> versions(CONTAINERD, "kept").equals("1"));
-        sh(CONTAINERD, "docker rm -f $(docker ps -q -f name=^kept[.])");
-        Lab.await("it runs again", () -> versions(CONTAINERD, "kept").equals("1"));
-        service(CONTAINERD, "update -d --force kept");
-        build(CONTAINERD, "kept", "3");
-        Lab.await("the second build runs", () -> versions(CONTAINERD, "kept").equals("2"));
-        service(CONTAINERD, "rollback -d kept");
-        Lab.await("the first build is back", () -> versions(CONTAINERD, "kept").equals("1"));
-        service(CONTAINERD, "rm kept");
-        Lab.await("it is released", () -> !idOf(CONTAINERD, "").contains(first));
-        assertNotEquals("", idOf(CONTAINERD, "kept"), "the image with the user's tag stays");
-    }
-
     @Test
     void aTaskWhoseBuildNoNodeHasRunsTheTagWithAWarning() throws IOException {
         String image = "127.0.0.1:1/lost:latest";

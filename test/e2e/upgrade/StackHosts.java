@@ -44,15 +44,6 @@ abstract class StackHosts {
     final List<TestEngine> engines = new ArrayList<>();
     final List<Lab> nodes = new ArrayList<>();
     TestNetwork net;
-    private final int managers;
-
-    StackHosts() {
-        this(HOSTS);
-    }
-
-    StackHosts(int managers) {
-        this.managers = managers;
-    }
 
     @AfterEach
     void close() throws IOException {
@@ -74,8 +65,8 @@ abstract class StackHosts {
 
     /// The same, with workers on further hosts.
     void form(String jar, int workers) throws IOException {
-        net = TestNetwork.of(managers + workers);
-        for (int host = 0; host < managers + workers; host++) {
+        net = TestNetwork.of(HOSTS + workers);
+        for (int host = 0; host < HOSTS + workers; host++) {
             engines.add(TestEngine.startWithoutUdev(net, host));
             nodes.add(Lab.ofContainers(engines.getLast().host()));
             nodes.getLast().install(jar);
@@ -84,7 +75,7 @@ abstract class StackHosts {
         Lab first = nodes.getFirst();
         first.docker("swarm", "init", "--advertise-addr", net.address(0)).ok();
         for (int host = 1; host < nodes.size(); host++) {
-            String role = host < managers ? "manager" : "worker";
+            String role = host < HOSTS ? "manager" : "worker";
             String token = first.docker("swarm", "join-token", "-q", role).ok().text();
             nodes.get(host).docker("swarm", "join", "--token", token, net.address(0)).ok();
         }
@@ -106,7 +97,7 @@ abstract class StackHosts {
 
     /// Waits until the server answers on each host: at the published port, and by its name.
     void awaitServed(int number) throws IOException {
-        for (int host = 0; host < managers; host++) {
+        for (int host = 0; host < HOSTS; host++) {
             List<String> port = new ArrayList<>(net.on(host));
             port.addAll(List.of("timeout", "5", "busybox", "wget", "-qO-",
                     "http://127.0.0.1:80" + number + "0"));
@@ -149,11 +140,11 @@ abstract class StackHosts {
 
     /// Waits until each manager shows all as ready. A manager that answers has the log.
     void awaitReady() throws IOException {
-        for (int host = 0; host < managers; host++) {
+        for (int host = 0; host < HOSTS; host++) {
             int asked = host;
             Lab.await("all nodes are ready", () -> shown(asked).values().stream().filter(node ->
                     node.obj("Status").str("State").equals("ready") && node.obj("ManagerStatus")
-                    .str("Reachability").equals("reachable")).count() == managers);
+                    .str("Reachability").equals("reachable")).count() == HOSTS);
         }
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A swarm of an earlier release becomes one of this version node by node, while clients write and
-/// tasks run as processes. `RollingUpgradeSoak` does the same with containers.
+/// tasks run as processes. `RollingUpgradeSlow` does the same with containers.
 class UpgradeSoak {
     private static final String THIS = System.getProperty("swarm.jar");
     private static final int MANAGERS = 3;
