@@ -159,9 +159,17 @@ public sealed interface AgentMessage {
 
     /// The swarm's networks on this node's host, and the tasks on them: all of them, or the
     /// changes. Sent before the task changes that need it, and completely whenever all tasks are.
-    /// The tunnels between the nodes use this UDP port.
-    @Since(2) record Networks(boolean all, long port, List<NetworkUpdate> networks)
-            implements ToAgent { }
+    /// The tunnels between the nodes use this UDP port. `virtualIps` apply after `networks`.
+    @Since(2) record Networks(boolean all, long port, List<NetworkUpdate> networks,
+            @Since(10) List<VirtualIpUpdate> virtualIps) implements ToAgent {
+        /// A message in which no virtual address changes.
+        public Networks(boolean all, long port, List<NetworkUpdate> networks) {
+            this(all, port, networks, List.of());
+        }
+    }
+
+    /// The virtual addresses that the services on a network have got and lost.
+    record VirtualIpUpdate(String network, List<String> added, List<String> gone) { }
 
     /// Requests [RoutesApplied], because a task waits until no node routes clients to it.
     @Since(3) record ConfirmRoutes(String session, long round) implements ToAgent { }

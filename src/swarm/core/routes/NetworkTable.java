@@ -17,9 +17,11 @@ import swarm.core.store.SharedMap;
 /// - `virtualIps`: the tasks that get clients, by virtual IP.
 /// - `blocks`: the same tasks, by the first address in the /24 of their virtual IP.
 /// - `attached`: the users' containers by node.
+/// - `allocated`: the virtual IPs of all services, with or without tasks, each as its own key.
+///   Empty under a leader of version 0.10.
 public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> endpoints,
         EndpointIndex addresses, EndpointIndex places, EndpointIndex virtualIps,
-        EndpointIndex blocks, EndpointIndex attached) {
+        EndpointIndex blocks, EndpointIndex attached, SharedMap<String, String> allocated) {
     public static NetworkTable of(Network network, List<NetworkEndpoint> endpoints) {
         EndpointIndex addresses = new EndpointIndex(endpoint -> List.of(endpoint.address()));
         EndpointIndex places = new EndpointIndex(endpoint -> List.of(place(endpoint)));
@@ -30,7 +32,7 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         EndpointIndex attached = new EndpointIndex(
                 endpoint -> endpoint.attached() ? List.of(endpoint.node().text()) : List.of());
         return new NetworkTable(network, SharedMap.empty(), addresses, places, virtualIps, blocks,
-                attached).with(endpoints, List.of());
+                attached, SharedMap.empty()).with(endpoints, List.of());
     }
 
     /// Returns the table after a change.
@@ -44,7 +46,36 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         }
         List<SharedMap.Difference<TaskId, NetworkEndpoint>> changes = now.since(endpoints);
         return new NetworkTable(network, now, addresses.with(changes), places.with(changes),
-                virtualIps.with(changes), blocks.with(changes), attached.with(changes));
+                virtualIps.with(changes), blocks.with(changes), attached.with(changes), allocated);
+    }
+
+    /// Returns the table after services have got and lost virtual IPs.
+    public NetworkTable withAllocated(List<String> added, List<String> gone) {
+        SharedMap<String, String> now = allocated;
+        for (String address : gone) {
+            now = now.without(address);
+        }
+        for (String address : added) {
+            now = now.with(address, address);
+        }
+        return new NetworkTable(network, endpoints, addresses, places, virtualIps, blocks, attached,
+                now);
+    }
+
+    /// Returns the addresses whose endpoints or services differ from those of an earlier table.
+    public List<String> addressesSince(NetworkTable before) {
+        Stream<String> ofTasks = endpoints.since(before.endpoints).stream()
+                .flatMap(SharedMap.Difference::values)
+                .flatMap(endpoint -> Stream.of(endpoint.address(), endpoint.virtualIp()));
+        Stream<String> ofServices =
+                allocated.since(before.allocated).stream().map(SharedMap.Difference::key);
+        return Stream.concat(ofTasks, ofServices).filter(address -> !address.isEmpty()).distinct()
+                .toList();
+    }
+
+    /// Returns the addresses of all endpoints and services.
+    public List<String> allAddresses() {
+        return addressesSince(of(network, List.of()));
     }
 
     /// Returns the users' containers on a node.
@@ -69,7 +100,8 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         return endpoint.host() + " " + endpoint.node();
     }
 
-    private static String block(String address) {
+    /// Returns the first address in the /24 of an address.
+    public static String block(String address) {
         return address.substring(0, address.lastIndexOf('.') + 1) + "0";
     }
 
@@ -78,9 +110,9 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         return virtualIps.find(virtualIp).stream().map(NetworkEndpoint::address);
     }
 
-    /// Whether an address is a virtual one with running tasks.
+    /// Whether an address is the virtual one of a service.
     public boolean isVirtual(String address) {
-        return !virtualIps.find(address).isEmpty();
+        return allocated.find(address).isPresent() || !virtualIps.find(address).isEmpty();
     }
 
     /// Returns those of a service's tasks that get new connections: the ones that are not on `lost`
@@ -98,7 +130,8 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
     @Override public boolean equals(Object other) {
         return this == other || other instanceof NetworkTable table
                 && network.equals(table.network) && endpoints.size() == table.endpoints.size()
-                && endpoints.since(table.endpoints).isEmpty();
+                && endpoints.since(table.endpoints).isEmpty()
+                && allocated.since(table.allocated).isEmpty();
     }
 
     @Override public int hashCode() {

@@ -38,16 +38,23 @@ public final class RoutePublisher {
 
     /// The tasks on the swarm's networks.
     final NetworkEndpoints endpoints = new NetworkEndpoints();
+    final VirtualIps virtualIps = new VirtualIps();
 
     /// The objects of the leader's first view that are still to be read; no iterator is at its end.
     private final ArrayDeque<Iterator<? extends StoredObject>> unread = new ArrayDeque<>();
 
     /// What has changed between two calls of [#takeChanges]: the nodes, the tasks behind published
-    /// ports, and the tasks on networks, by network id. All agents are sent the same objects.
+    /// ports, and by network id the tasks and the virtual addresses. All agents are sent the same
+    /// objects.
     public record Changes(boolean peers, Optional<AgentMessage.PortBackends> backends,
-            Map<String, AgentMessage.NetworkUpdate> networks) {
-        static final Changes NONE =
-                new Changes(false, Optional.empty(), Collections.emptySortedMap());
+            Map<String, AgentMessage.NetworkUpdate> networks,
+            Map<String, AgentMessage.VirtualIpUpdate> virtualIps) {
+        static final Changes NONE = new Changes(false, Optional.empty(),
+                Collections.emptySortedMap(), Collections.emptySortedMap());
+
+        boolean mayConcernNetworks() {
+            return peers || !networks.isEmpty() || !virtualIps.isEmpty();
+        }
     }
 
     public void onStart(View view) {
@@ -60,6 +67,7 @@ public final class RoutePublisher {
         withdrawals.onCommitted(event);
         peers.onCommitted(event);
         endpoints.onCommitted(event);
+        virtualIps.onCommitted(event);
     }
 
     /// Applies the events since the last call, as far as one step may. Returns whether the state is
@@ -84,7 +92,10 @@ public final class RoutePublisher {
     /// Reads one object. If it has changed since the first view, the committed one counts.
     private void readFirstView(View committed) {
         switch (unread.getFirst().next()) {
-            case Service service -> committed.service(service.id()).ifPresent(peers::onService);
+            case Service service -> committed.service(service.id()).ifPresent(now -> {
+                peers.onService(now);
+                virtualIps.add(now);
+            });
             case Network network -> {
                 endpoints.onStart(network);
                 committed.network(network.id()).ifPresent(peers::onNetwork);
@@ -120,14 +131,16 @@ public final class RoutePublisher {
 
     /// Whether [#takeChanges] may return any.
     public boolean hasChanges() {
-        return peers.mayHaveChanged() || backends.hasChanged() || endpoints.hasChanged();
+        return peers.mayHaveChanged() || backends.hasChanged() || endpoints.hasChanged()
+                || virtualIps.hasChanged();
     }
 
     /// Returns the changes since the last call; empty if there are none. Every agent that has the
     /// earlier state must be sent them before the next [#refresh].
     public Optional<Changes> takeChanges(View committed) {
         return Optional.of(new Changes(peers.refresh(committed), backends.takeChanges(),
-                endpoints.takeChanges())).filter(changes -> !changes.equals(Changes.NONE));
+                endpoints.takeChanges(), virtualIps.takeChanges()))
+                .filter(changes -> !changes.equals(Changes.NONE));
     }
 
     /// Whether a task waits with its stop until the agents have confirmed a round.

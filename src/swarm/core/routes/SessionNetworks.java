@@ -2,6 +2,7 @@ package swarm.core.routes;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ final class SessionNetworks {
     private static final long VXLAN_PORT = 4_789;
 
     private final NetworkEndpoints endpoints;
+    private final VirtualIps virtualIps;
 
     /// The ids of the networks that were sent. Hashed, because each change is compared with the
     /// networks of every node.
@@ -27,22 +29,47 @@ final class SessionNetworks {
     /// The node as it was when its networks were checked last; empty before the first time.
     private Optional<Node> sentTo = Optional.empty();
 
-    SessionNetworks(NetworkEndpoints endpoints) {
+    SessionNetworks(NetworkEndpoints endpoints, VirtualIps virtualIps) {
         this.endpoints = endpoints;
+        this.virtualIps = virtualIps;
     }
 
     /// Returns the complete state. The agent drops every network that it does not name.
     AgentMessage.Networks all(Node node, View committed) {
         sent.clear();
-        return new AgentMessage.Networks(true, port(committed),
-                updates(node, Collections.emptySortedMap()));
+        List<AgentMessage.NetworkUpdate> updates = updates(node, Collections.emptySortedMap());
+        return new AgentMessage.Networks(true, port(committed), updates,
+                addresses(updates, Collections.emptySortedMap()));
     }
 
     /// Returns the message with those of the changes that concern the node; empty if none does.
     Optional<AgentMessage.Networks> changes(Node node, View committed,
-            Map<String, AgentMessage.NetworkUpdate> changes) {
-        return Optional.of(updates(node, changes)).filter(updates -> !updates.isEmpty())
-                .map(updates -> new AgentMessage.Networks(false, port(committed), updates));
+            RoutePublisher.Changes changes) {
+        List<AgentMessage.NetworkUpdate> updates = updates(node, changes.networks());
+        List<AgentMessage.VirtualIpUpdate> addresses = addresses(updates, changes.virtualIps());
+        if (updates.isEmpty() && addresses.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new AgentMessage.Networks(false, port(committed), updates, addresses));
+    }
+
+    /// Returns all virtual addresses of the networks that `updates` has completely, and the changes
+    /// of the host's other networks.
+    private List<AgentMessage.VirtualIpUpdate> addresses(List<AgentMessage.NetworkUpdate> updates,
+            Map<String, AgentMessage.VirtualIpUpdate> changes) {
+        Map<String, AgentMessage.VirtualIpUpdate> addresses = new LinkedHashMap<>();
+        Set<String> fewer = changes.size() < sent.size() ? changes.keySet() : sent;
+        for (String network : fewer) {
+            if (sent.contains(network) && changes.containsKey(network)) {
+                addresses.put(network, changes.get(network));
+            }
+        }
+        for (AgentMessage.NetworkUpdate update : updates) {
+            if (update.network().isPresent()) {
+                virtualIps.all(update.id()).ifPresent(all -> addresses.put(update.id(), all));
+            }
+        }
+        return List.copyOf(addresses.values());
     }
 
     private List<AgentMessage.NetworkUpdate> updates(Node node,

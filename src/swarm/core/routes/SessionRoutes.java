@@ -26,7 +26,7 @@ public final class SessionRoutes {
         this.publisher = publisher;
         this.session = session;
         this.node = node;
-        this.networks = new SessionNetworks(publisher.endpoints);
+        this.networks = new SessionNetworks(publisher.endpoints, publisher.virtualIps);
     }
 
     /// Takes the changes for the next [#messages]. That must follow in the same step, or else be
@@ -62,9 +62,9 @@ public final class SessionRoutes {
             committed.node(node).ifPresent(stored -> told.add(networks.all(stored, committed)));
         } else {
             changes.backends().ifPresent(backends -> told.add(position, backends));
-            if (changes.peers() || !changes.networks().isEmpty()) {
+            if (changes.mayConcernNetworks()) {
                 committed.node(node)
-                        .flatMap(stored -> networks.changes(stored, committed, changes.networks()))
+                        .flatMap(stored -> networks.changes(stored, committed, changes))
                         .ifPresent(told::add);
             }
         }

@@ -2,6 +2,7 @@ package swarm.io.transport;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -15,18 +16,16 @@ import swarm.json.Since;
 /// nodes, and is encoded once. Otherwise that would be most of the leader's work when tasks move,
 /// and the answers to heartbeats would wait behind it. Any thread may call it.
 final class AgentFrames {
-    /// The message without networks ends with these bytes. The list is inserted before them.
+    /// The message without networks ends with these bytes. The lists are inserted before them.
     private static final byte[] END = {'}', '}'};
-    private static final byte[] FIELD = ",\"Networks\":".getBytes(StandardCharsets.US_ASCII);
 
     /// The updates that some message or the leader still has. Guarded by this.
     private final Map<Object, byte[]> updates = new WeakHashMap<>();
 
     /// Returns the same as [AgentMessage.ToAgent#toBytes].
     byte[] encode(AgentMessage.ToAgent message, int release) {
-        return release == Since.RELEASE
-                && message instanceof AgentMessage.Networks(boolean all, long port, var networks)
-                && !networks.isEmpty() ? encode(all, port, networks) : whole(message, release);
+        return release == Since.RELEASE && message instanceof AgentMessage.Networks networks
+                ? encode(networks) : whole(message, release);
     }
 
     private byte[] whole(AgentMessage.ToAgent message, int release) {
@@ -34,19 +33,30 @@ final class AgentFrames {
                 ? once(message, () -> message.toBytes(release)) : message.toBytes(release);
     }
 
-    private byte[] encode(boolean all, long port, List<AgentMessage.NetworkUpdate> networks) {
-        byte[] empty = new AgentMessage.Networks(all, port, List.of()).toBytes(Since.RELEASE);
-        List<byte[]> items = networks.stream().map(update ->
-                once(update, () -> RecordCodec.toBytes(update, JsonView.LOG))).toList();
-        int listBytes = 1 + items.stream().mapToInt(item -> 1 + item.length).sum();
-        ByteBuffer frame = ByteBuffer.allocate(empty.length + FIELD.length + listBytes)
-                .put(empty, 0, empty.length - END.length).put(FIELD);
-        byte before = '[';
-        for (byte[] item : items) {
-            frame.put(before).put(item);
-            before = ',';
+    private byte[] encode(AgentMessage.Networks message) {
+        byte[] empty = new AgentMessage.Networks(message.all(), message.port(), List.of())
+                .toBytes(Since.RELEASE);
+        List<byte[]> parts = new ArrayList<>();
+        addList("Networks", message.networks(), parts);
+        addList("VirtualIps", message.virtualIps(), parts);
+        int listBytes = parts.stream().mapToInt(part -> part.length).sum();
+        ByteBuffer frame = ByteBuffer.allocate(empty.length + listBytes)
+                .put(empty, 0, empty.length - END.length);
+        parts.forEach(frame::put);
+        return frame.put(END).array();
+    }
+
+    /// Adds the parts of a field, unless its list is empty.
+    private void addList(String field, List<? extends Record> items, List<byte[]> parts) {
+        if (items.isEmpty()) {
+            return;
         }
-        return frame.put((byte) ']').put(END).array();
+        parts.add((",\"" + field + "\":[").getBytes(StandardCharsets.US_ASCII));
+        for (Record item : items) {
+            parts.add(once(item, () -> RecordCodec.toBytes(item, JsonView.LOG)));
+            parts.add(new byte[] {','});
+        }
+        parts.set(parts.size() - 1, new byte[] {']'});
     }
 
     private synchronized byte[] once(Object update, Supplier<byte[]> encoding) {

@@ -27,6 +27,9 @@ import swarm.net.dns.DnsServer;
 /// host, but for DNS queries |
 /// | filter | `SWARM-N` | packets from the bridge | admits those to other containers, whatever \
 /// else is refused |
+/// | filter | `SWARM-N-VIPS`, `SWARM-N-BLOCK` | new connections | finds those to \
+/// a virtual address |
+/// | filter | `SWARM-N-REFUSE` | these | rejects them |
 /// | filter | `SWARM-N-HOSTS` | the tunnel's port, if it is `closed` to other hosts | drops \
 /// their packets |
 ///
@@ -48,7 +51,7 @@ record FirewallRules(Network network, long port, boolean closed, List<NodeId> lo
         Ruleset rules = new Ruleset();
         List<String> blocks = new ArrayList<>();
         table.blocks().groups().forEach((first, tasks) -> {
-            String block = chain + "-" + hexadecimal(first).substring(0, BLOCK_DIGITS);
+            String block = block(chain, first);
             blocks.add("-d " + first + "/24 -j " + block);
             rules.block(block, List.of(tasks, lost), before,
                     last -> services(chain, block, tasks.values(), last));
@@ -60,7 +63,9 @@ record FirewallRules(Network network, long port, boolean closed, List<NodeId> lo
         }
         rules.enter("nat", "PREROUTING", from, chain).addAll(destinations(blocks));
         rules.enter("filter", "INPUT", from, chain);
-        rules.enter("filter", "FORWARD", from, chain).addAll(admitted());
+        rules.enter("filter", "FORWARD", from, chain).addAll(admitted(chain));
+        rules.block(chain + "-VIPS", table.allocated(), before,
+                _ -> refusals(chain, table.allocated().values()));
         if (closed) {
             rules.enter("filter", "INPUT", "! -i lo -p udp -m udp --dport " + port,
                     chain + "-HOSTS").add("-j DROP");
@@ -85,10 +90,36 @@ record FirewallRules(Network network, long port, boolean closed, List<NodeId> lo
         return chain;
     }
 
-    private List<String> admitted() {
-        return List.of("-o " + network.bridge() + " -j ACCEPT",
+    private List<String> admitted(String chain) {
+        return List.of("-m conntrack --ctstate NEW -j " + chain + "-VIPS",
+                "-o " + network.bridge() + " -j ACCEPT",
                 toGateway("udp", DnsServer.PORT) + " -j ACCEPT",
                 toGateway("tcp", DnsServer.PORT) + " -j ACCEPT");
+    }
+
+    /// Returns the chains that reject a packet which still has a virtual address, because `nat` had
+    /// no task for it. Otherwise it would get a conntrack entry without a task, and so would all
+    /// its retransmissions. The chains do not change with the tasks.
+    private static Ruleset refusals(String chain, List<String> addresses) {
+        Ruleset rules = new Ruleset();
+        List<String> blocks = rules.chain("filter", chain + "-VIPS");
+        for (String address : addresses) {
+            String first = NetworkTable.block(address);
+            List<String> block = rules.chain("filter", block(chain, first));
+            if (block.isEmpty()) {
+                blocks.add("-d " + first + "/24 -j " + block(chain, first));
+            }
+            block.add("-d " + address + " -j " + chain + "-REFUSE");
+        }
+        if (!addresses.isEmpty()) {
+            rules.chain("filter", chain + "-REFUSE")
+                    .addAll(List.of("-p tcp -j REJECT --reject-with tcp-reset", "-j REJECT"));
+        }
+        return rules;
+    }
+
+    private static String block(String chain, String first) {
+        return chain + "-" + hexadecimal(first).substring(0, BLOCK_DIGITS);
     }
 
     private String toGateway(String protocol, int number) {

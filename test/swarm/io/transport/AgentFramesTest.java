@@ -20,6 +20,8 @@ class AgentFramesTest {
         for (AgentMessage.ToAgent message : List.of(site.all().networks(), site.all().peers(),
                 site.replacement(1).get(1).networks(),
                 new AgentMessage.Networks(true, 4_789, List.of()),
+                new AgentMessage.Networks(true, 1, site.all().networks().networks(), List.of(
+                        new AgentMessage.VirtualIpUpdate("a", List.of("10.0.1.2"), List.of()))),
                 new AgentMessage.Networks(false, 1,
                         List.of(AgentMessage.NetworkUpdate.left("a"))))) {
             for (int release = Since.RELEASE; release > 0; release--) {
