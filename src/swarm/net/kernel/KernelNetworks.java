@@ -21,7 +21,6 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
-import swarm.core.store.SharedMap;
 import swarm.runtime.IoAction;
 import swarm.runtime.Subprocess;
 
@@ -69,14 +68,13 @@ final class KernelNetworks {
             return table.equals(now) && peers.equals(tables.peers()) && lost.equals(tables.lost());
         }
 
-        /// Returns the containers whose entries may differ from those of an earlier tunnel.
-        List<NetworkEndpoint> since(Written before) {
+        /// Returns the addresses whose entries may differ from those of an earlier tunnel.
+        List<String> since(Written before) {
             if (peers.equals(before.peers) && ownHosts.equals(before.ownHosts)) {
-                return table.endpoints().since(before.table.endpoints()).stream()
-                        .flatMap(SharedMap.Difference::values).toList();
+                return table.addressesSince(before.table);
             }
             return Stream.of(before.table, table)
-                    .flatMap(its -> its.endpoints().values().stream()).toList();
+                    .flatMap(its -> its.allAddresses().stream()).toList();
         }
     }
 
@@ -172,7 +170,7 @@ final class KernelNetworks {
             written.remove(device);
             Written now = Written.of(table, pass);
             if (last.isPresent() && last.get().devices().equals(now.devices())) {
-                List<NetworkEndpoint> changed = now.since(last.get());
+                List<String> changed = now.since(last.get());
                 batch.change(device, Tunnel.of(last.get().table(), changed, last.get().way()),
                         Tunnel.of(table, changed, now.way()));
                 batched.add(now);

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import swarm.core.model.IpAddress;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
@@ -34,16 +33,15 @@ record Tunnel(SortedMap<String, String> neighbours, SortedMap<String, String> ho
 
     /// Returns the entries for a table. `way` gives the host for each container that needs one.
     static Tunnel of(NetworkTable table, Function<NetworkEndpoint, Optional<String>> way) {
-        return of(table, table.endpoints().values(), way);
+        return of(table, table.allAddresses(), way);
     }
 
-    /// Returns those of a table's entries that are for the addresses of some endpoints, which need
-    /// not be in the table.
-    static Tunnel of(NetworkTable table, List<NetworkEndpoint> some,
+    /// Returns those of a table's entries that are for some addresses, which need not be in it.
+    static Tunnel of(NetworkTable table, List<String> some,
             Function<NetworkEndpoint, Optional<String>> way) {
         Tunnel tunnel = empty();
         String gateway = TaskNetwork.macAddress(table.network().gateway());
-        for (String address : addresses(some)) {
+        for (String address : some) {
             Optional<String> host = table.at(address).flatMap(way);
             if (host.isPresent()) {
                 String mac = TaskNetwork.macAddress(address);
@@ -55,11 +53,6 @@ record Tunnel(SortedMap<String, String> neighbours, SortedMap<String, String> ho
             }
         }
         return tunnel;
-    }
-
-    private static List<String> addresses(List<NetworkEndpoint> endpoints) {
-        return endpoints.stream().flatMap(its -> Stream.of(its.address(), its.virtualIp()))
-                .filter(address -> !address.isEmpty()).distinct().toList();
     }
 
     /// Returns one spelling for all of an IPv6 address, so that ours and the kernel's are equal.
