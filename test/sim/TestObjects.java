@@ -107,7 +107,7 @@ public final class TestObjects {
     public static Peer peer(int number, boolean relayed) {
         String address = "10.77.0." + number;
         return new Peer(new NodeId("n" + number), "node" + number, number, address, address,
-                List.of(address), 1_500, relayed, true, true, 0);
+                List.of(address), 1_500, relayed, true, true, 0, false);
     }
 
     /// Returns a secret. If a template driver is given, each task expands the text.

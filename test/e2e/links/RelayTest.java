@@ -46,7 +46,7 @@ class RelayTest {
     private static RouteTables tables(int encryptedPort) {
         TreeMap<NodeId, Peer> peers = new TreeMap<>();
         BY_NUMBER.forEach(node -> peers.put(node, new Peer(node, "", number(node), "127.0.0.1",
-                "127.0.0.1", List.of(), 1_500, true, true, true, 0)));
+                "127.0.0.1", List.of(), 1_500, true, true, true, 0, false)));
         return new RouteTables(MANAGER, encryptedPort - 1, false, peers, Optional.empty(),
                 List.of(withContainerOn(OWN, WORKER), withContainerOn(FOREIGN, OTHER)));
     }

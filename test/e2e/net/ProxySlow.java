@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Subnet;
+import swarm.core.model.TaskId;
 import swarm.net.proxy.Budget;
 import swarm.net.proxy.Proxy;
 import swarm.net.proxy.PublishedPort;
@@ -62,9 +63,13 @@ class ProxySlow {
         return keep(new Proxy(address, new Budget(heap, files), log::add, reported::add));
     }
 
+    private static Target target(String name, int port) {
+        return new Target(new TaskId(name), name, new InetSocketAddress(LOOPBACK, port));
+    }
+
     private static PublishedPort port(int number, String protocol, int task) {
         return new PublishedPort(number, protocol, Optional.empty(),
-                List.of(new Target("a", new InetSocketAddress(LOOPBACK, task))), false);
+                List.of(target("a", task)), false);
     }
 
     private void awaitBound(int count) throws IOException {
@@ -165,8 +170,8 @@ class ProxySlow {
         int published = Lab.freePort();
         proxy(Optional.of(LOOPBACK), TINY_HEAP, 4_096).set(List.of(new PublishedPort(published,
                 "tcp", Optional.empty(), List.of(
-                        new Target("silent", (InetSocketAddress) silent.getLocalSocketAddress()),
-                        new Target("a", new InetSocketAddress(LOOPBACK, echo()))), false)));
+                        target("silent", silent.getLocalPort()),
+                        target("a", echo())), false)));
         awaitBound(1);
         assertTrue(served("127.0.0.1", published));
         assertTrue(log.getFirst().endsWith("tried last: Connect timed out"), log.toString());

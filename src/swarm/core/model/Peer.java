@@ -15,10 +15,13 @@ import swarm.json.Since;
 /// @param tunnel    true if it can have the tunnel for published ports
 /// @param ready     true while the managers hear from its daemon
 /// @param pathMtu   the smallest MTU between the hosts that a network's option gives; 0 for none
+/// @param down      true if it has missed its heartbeats
 public record Peer(NodeId node, String name, long number, String address, String source,
         List<String> addresses, long mtu, boolean relayed, boolean tunnel, boolean ready,
-        @Since(5) long pathMtu) {
+        @Since(5) long pathMtu, @Since(10) boolean down) {
     public static final int NUMBER_MAX = 4_095;
+    /// The TCP port at which nodes are probed. Nothing listens there, so the answer is a reset.
+    public static final int PROBE_PORT = 1;
     /// The addresses inside the tunnel for published ports, one for each pair of nodes. The block
     /// is reserved, so no network in use has it. (RFC 1112, section 4)
     public static final Subnet PAIRS = new Subnet(240L << 24, 8);
@@ -29,6 +32,11 @@ public record Peer(NodeId node, String name, long number, String address, String
     /// itself by the number 0.
     public String calledBy(long caller) {
         return PAIRS.address(number * (NUMBER_MAX + 1) + caller);
+    }
+
+    /// Whether any node calls this one by an address.
+    public boolean isCalled(String by) {
+        return IpAddress.isV4(by) && PAIRS.offset(by) / (NUMBER_MAX + 1) == number;
     }
 
     /// Returns the address to which `self` sends the packets of its tunnels for this node.

@@ -83,6 +83,9 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         /// The kernel cannot be configured for the networks.
         NETWORKS,
         RELAY,
+        /// The kernel does not delete the entries of connections to tasks that are gone.
+        CONNTRACK("Run `modprobe nf_conntrack_netlink` there, and check that no security policy "
+                + "denies the daemon netlink sockets."),
         /// Tasks cannot have their secrets and configs.
         FILES("Use a Docker Engine that is installed on that host, or see Storage in "
                 + "`man swarm-service`."),

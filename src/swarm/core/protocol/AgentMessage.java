@@ -153,9 +153,19 @@ public sealed interface AgentMessage {
 
     /// The tasks behind the swarm's published ports, for every node: all of them, or the changes.
     /// Sent before the task changes that belong to it, so that no task is stopped while it still
-    /// gets connections. Sent completely whenever all tasks are.
+    /// gets connections. Sent completely whenever all tasks are. `withdrawn` is empty in saved
+    /// routes, and from a leader of version 0.10.
     @JsonName("Published") record PortBackends(boolean all, List<Backend> backends,
-            List<TaskId> gone) implements ToAgent { }
+            List<TaskId> gone, @Since(10) Optional<Withdrawn> withdrawn) implements ToAgent {
+        /// A message that says nothing about withdrawn tasks.
+        public PortBackends(boolean all, List<Backend> backends, List<TaskId> gone) {
+            this(all, backends, gone, Optional.empty());
+        }
+    }
+
+    /// The running tasks with those of their ports that get no new clients, but may still have
+    /// connections. A port that the service no longer publishes has the published number 0.
+    record Withdrawn(List<Backend> backends, List<TaskId> gone) { }
 
     /// The swarm's networks on this node's host, and the tasks on them: all of them, or the
     /// changes. Sent before the task changes that need it, and completely whenever all tasks are.

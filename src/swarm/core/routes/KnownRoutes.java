@@ -49,14 +49,22 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
     }
 
     KnownRoutes with(AgentMessage.PortBackends message) {
-        SharedMap<TaskId, Backend> now = message.all() ? SharedMap.empty() : backends;
-        for (TaskId task : message.gone()) {
+        SharedMap<TaskId, Backend> now = with(message.all() ? SharedMap.empty() : backends,
+                message.backends(), message.gone());
+        return new KnownRoutes(peers, forwarding, now, port, networks, local, answered);
+    }
+
+    /// Returns backends after a change.
+    static SharedMap<TaskId, Backend> with(SharedMap<TaskId, Backend> before, List<Backend> changed,
+            List<TaskId> gone) {
+        SharedMap<TaskId, Backend> now = before;
+        for (TaskId task : gone) {
             now = now.without(task);
         }
-        for (Backend backend : message.backends()) {
+        for (Backend backend : changed) {
             now = now.with(backend.task(), backend);
         }
-        return new KnownRoutes(peers, forwarding, now, port, networks, local, answered);
+        return now;
     }
 
     /// On a new link, the changes of an unknown network may arrive before the complete state.

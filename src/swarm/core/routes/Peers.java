@@ -146,7 +146,7 @@ public final class Peers {
                 path.map(DataPath::addresses).orElse(List.of()), path.map(DataPath::mtu).orElse(0L),
                 node.relayed(), path.filter(DataPath::tunnel).isPresent() && alone
                         && IpAddress.isV4(node.host()), node.status().state() == Node.State.READY,
-                mtuCounts.isEmpty() ? 0 : mtuCounts.firstKey());
+                mtuCounts.isEmpty() ? 0 : mtuCounts.firstKey(), node.down());
     }
 
     /// Gives numbers to the nodes of one transaction.

@@ -57,6 +57,11 @@ public final class PortNumbers {
         owners.putAll(saved.owners());
     }
 
+    /// Whether this class or an engine may have chosen a number.
+    static boolean isEphemeral(long number) {
+        return number >= FIRST - 1;
+    }
+
     /// Follows a task. The ports that it has reported count, whoever has chosen them.
     void observe(Task task, TaskStatus status, boolean alive) {
         if (status.state().terminal() && task.shouldStop() && !alive) {

@@ -1,6 +1,7 @@
 package swarm.core.routes;
 
 import java.util.List;
+import java.util.Optional;
 import swarm.core.model.Backend;
 import swarm.core.model.Peer;
 import swarm.core.model.TaskId;
@@ -13,8 +14,10 @@ public sealed interface RouteOutput {
     record SetPorts(SharedMap<TaskId, Backend> byTask, boolean kernelOnly)
             implements RouteOutput { }
 
-    /// Configure the kernel according to these tables, and then save `known`.
-    record SetRoutes(RouteTables tables, KnownRoutes known) implements RouteOutput { }
+    /// Configure the kernel according to these tables, and then save `known`. Then end the
+    /// connections to tasks that are gone, unless `live` is empty.
+    record SetRoutes(RouteTables tables, KnownRoutes known, Optional<LiveTasks> live)
+            implements RouteOutput { }
 
     /// Save the owners of this node's ports, before a container gets one.
     record SaveNumbers(PortNumbers.Saved saved) implements RouteOutput { }

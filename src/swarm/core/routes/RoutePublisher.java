@@ -124,7 +124,7 @@ public final class RoutePublisher {
         }
         serving.update(id, placed).ifPresent(stale::add);
         boolean serves = serving.contains(id);
-        backends.update(id, serves ? placed : Optional.empty());
+        backends.update(id, placed, serves);
         endpoints.update(id, placed, serves);
         return task;
     }

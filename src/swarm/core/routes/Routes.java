@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.engine.Container;
+import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.HostSettings;
 import swarm.core.model.NetworkEndpoint;
@@ -22,6 +23,7 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.store.SharedMap;
 import swarm.runtime.Invariant;
 
 /// Where this node routes traffic: the tasks behind the published ports, and the containers on its
@@ -40,6 +42,10 @@ public final class Routes {
 
     /// The sum of the managers' messages. Replaced by `follow`.
     private KnownRoutes known = KnownRoutes.NONE;
+    /// The sum of [AgentMessage.Withdrawn]; empty unless the leader has sent all of them.
+    private Optional<SharedMap<TaskId, Backend>> withdrawn = Optional.empty();
+    /// True while the networks are the saved ones, which may lack tasks that have clients.
+    private boolean restored;
     private final PlannedPorts ports = new PlannedPorts();
     private final Neighbours neighbours;
 
@@ -76,6 +82,7 @@ public final class Routes {
         onPeers(saved.peers());
         onBackends(saved.backends());
         onNetworks(saved.networks());
+        restored = true;
         saved.local().forEach(task -> local.put(task.task(), task));
         local.keySet().retainAll(tasks);
         unseen.addAll(tasks);
@@ -117,10 +124,15 @@ public final class Routes {
 
     public void onBackends(AgentMessage.PortBackends message) {
         follow(known.with(message));
+        Optional<SharedMap<TaskId, Backend>> before =
+                message.all() ? Optional.of(SharedMap.empty()) : withdrawn;
+        withdrawn = before.flatMap(tasks -> message.withdrawn()
+                .map(change -> KnownRoutes.with(tasks, change.backends(), change.gone())));
         portsDue = true;
     }
 
     public void onNetworks(AgentMessage.Networks message) {
+        restored &= !message.all();
         follow(known.with(message));
         tablesDue = true;
     }
@@ -247,8 +259,7 @@ public final class Routes {
             out.add(new RouteOutput.SetPorts(ports.forProxy(), kernelOnly));
         }
         if (known.port() > 0 && (portsDue || tablesDue || tunnelUntil > 0 && now >= tunnelUntil)) {
-            out.add(new RouteOutput.SetRoutes(tables(now),
-                    known.withObserved(List.copyOf(local.values()), paths.answered())));
+            out.add(setRoutes(tables(now)));
         }
         List<Peer> probed = paths.startProbe(now);
         if (!probed.isEmpty()) {
@@ -256,6 +267,13 @@ public final class Routes {
         }
         portsDue = false;
         tablesDue = false;
+    }
+
+    private RouteOutput setRoutes(RouteTables tables) {
+        KnownRoutes observed = known.withObserved(List.copyOf(local.values()), paths.answered());
+        Optional<LiveTasks> live = restored ? Optional.empty()
+                : withdrawn.map(tasks -> new LiveTasks(node, observed, tasks));
+        return new RouteOutput.SetRoutes(tables, observed, live);
     }
 
     /// Whether the proxy still serves ports that the kernel is taking over.

@@ -15,6 +15,7 @@ import swarm.core.model.Peer;
 import swarm.core.model.PortAddresses;
 import swarm.core.model.PortConfig;
 import swarm.core.routes.RouteTables;
+import swarm.core.routes.Translation;
 
 /// The iptables rules that a node has once: those of its published ports, and those that close its
 /// tunnel to strangers. swarm-net(7) follows a packet through them.
@@ -33,12 +34,11 @@ import swarm.core.routes.RouteTables;
 final class PortRules {
     static final String OWNER = "SWARM-NODE";
 
-    /// The mark of a connection that this host or one of its containers has opened.
-    private static final String INSIDE = "0x53000001";
+    private static final String INSIDE = "0x" + Integer.toHexString(Translation.INSIDE);
     private static final String IS_INSIDE = "-m connmark --mark " + INSIDE;
-    /// The mark of a connection that goes to another node without the tunnel.
-    private static final String DIRECT = "0x53000002";
+    private static final String DIRECT = "0x" + Integer.toHexString(Translation.DIRECT);
     private static final String IS_DIRECT = "-m connmark --mark " + DIRECT;
+    private static final String LOCAL = "0x" + Integer.toHexString(Translation.LOCAL);
     private static final String HAS_CALLER = "-m connmark --mark " + PortTunnel.MARKS;
     private static final String TUNNEL = PortTunnel.DEVICE;
     private static final String LOOPBACK = "127.0.0.0/8";
@@ -332,7 +332,8 @@ final class PortRules {
 
     /// Returns the chain that forwards an engine's port to its container. This host and its
     /// containers reach that as they reach any port of the engine, through docker-proxy. Without
-    /// docker-proxy, clients on loopback are left to the daemon's proxy.
+    /// docker-proxy, clients on loopback are left to the daemon's proxy. A mark distinguishes the
+    /// conntrack entries from those of the engine's rules.
     private String reachTask(PortAddresses task, PortConfig port) {
         String name = taskChain(port.protocolOrTcp(), port.publishedPort());
         String protocol = "-p " + port.protocolOrTcp() + " ";
@@ -344,6 +345,9 @@ final class PortRules {
                     + port.publishedPort());
         } else {
             chain.add(protocol + IS_INSIDE + " -j REDIRECT --to-ports " + port.publishedPort());
+        }
+        if (port.protocolOrTcp().equals("tcp")) {
+            chain.add("-m connmark --mark 0 -j CONNMARK --set-mark " + LOCAL);
         }
         chain.add(protocol + "-j DNAT --to-destination " + task.container() + ":"
                 + port.targetPort());
@@ -363,7 +367,7 @@ final class PortRules {
         };
         List<String> chain = rules.enter("filter", "INPUT", "-i " + TUNNEL, OWNER + "-IN");
         chain.add("-m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT");
-        chain.add("-p tcp " + (answers ? "" : "! --dport " + Prober.PORT + " ") + NEW
+        chain.add("-p tcp " + (answers ? "" : "! --dport " + Peer.PROBE_PORT + " ") + NEW
                 + " -j REJECT --reject-with tcp-reset");
         chain.add("-j DROP");
     }

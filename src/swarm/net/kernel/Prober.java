@@ -10,6 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.core.model.NodeId;
@@ -22,10 +23,11 @@ import swarm.runtime.Time;
 /// A node that stays silent is also asked by ARP, which passes neither the firewall nor the routing
 /// rules inside the tunnel. If it answers that, the tunnel's port is not the cause.
 public final class Prober {
-    static final int PORT = 1;
     /// How long to wait after each attempt. TCP itself would repeat only after a second.
     private static final List<Long> WAITS_MS = List.of(200L, 300L, 500L);
 
+    /// Selects the peers that are asked by ARP, which costs two programs.
+    private final Predicate<Peer> expected;
     private final TreeSet<NodeId> answered = new TreeSet<>();
     private final List<NodeId> filtered = new ArrayList<>();
     private final List<SocketChannel> sockets = new ArrayList<>();
@@ -33,11 +35,22 @@ public final class Prober {
     /// The peers that have answered, and those that have answered only ARP.
     public record Result(List<NodeId> answered, List<NodeId> filtered) { }
 
-    private Prober() { }
+    private Prober(Predicate<Peer> expected) {
+        this.expected = expected;
+    }
 
     /// Probes the peers for at most a second.
     static Result probe(Peer self, List<Peer> peers) {
-        Prober prober = new Prober();
+        return probe(new Prober(Peer::ready), self, peers);
+    }
+
+    /// Returns the peers that answer in either way, whether or not they are ready.
+    static List<NodeId> hostsUp(Peer self, List<Peer> peers) {
+        Result result = probe(new Prober(_ -> true), self, peers);
+        return Stream.concat(result.answered().stream(), result.filtered().stream()).toList();
+    }
+
+    private static Result probe(Prober prober, Peer self, List<Peer> peers) {
         try (Selector selector = Selector.open()) {
             try {
                 prober.run(selector, self, peers);
@@ -76,7 +89,7 @@ public final class Prober {
 
     /// Returns the peers that should have answered.
     private List<Peer> silent(List<Peer> peers) {
-        return peers.stream().filter(peer -> peer.ready() && !answered.contains(peer.node()))
+        return peers.stream().filter(expected).filter(peer -> !answered.contains(peer.node()))
                 .toList();
     }
 
@@ -103,7 +116,7 @@ public final class Prober {
         socket.bind(new InetSocketAddress(self.calledBy(0), 0)).configureBlocking(false)
                 .register(selector, SelectionKey.OP_CONNECT, peer.node());
         try {
-            socket.connect(new InetSocketAddress(peer.calledBy(self.number()), PORT));
+            socket.connect(new InetSocketAddress(peer.calledBy(self.number()), Peer.PROBE_PORT));
         } catch (IOException failed) {
             onFailure(peer.node(), failed);
         }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import swarm.core.model.Backend;
 import swarm.core.model.PortConfig;
@@ -21,7 +22,7 @@ public final class Mesh implements AutoCloseable {
     private final Proxy proxy;
 
     /// The arguments of the last `set`.
-    private SharedMap<TaskId, Backend> backends = SharedMap.empty();
+    private volatile SharedMap<TaskId, Backend> backends = SharedMap.empty();
     private boolean kernelOnly;
 
     /// The tasks behind each port, by its name. No port is empty.
@@ -68,7 +69,7 @@ public final class Mesh implements AutoCloseable {
     private void add(Backend backend) {
         InetAddress address = InetAddress.ofLiteral(backend.address());
         for (PortConfig port : backend.published()) {
-            Target target = new Target(backend.name(),
+            Target target = new Target(backend.task(), backend.name(),
                     new InetSocketAddress(address, Math.toIntExact(port.targetPort())));
             ways.computeIfAbsent(port.publishedKey(), _ -> new TreeMap<>())
                     .put(backend.task(), new Way(target, backend.subnet()));
@@ -80,6 +81,13 @@ public final class Mesh implements AutoCloseable {
         return new PublishedPort(Integer.parseInt(name.split("/")[0]), name.split("/")[1],
                 all.stream().flatMap(way -> way.subnet().stream()).findFirst(),
                 all.stream().map(Way::target).toList(), kernelOnly);
+    }
+
+    /// Has the TCP connections ended whose task is `gone`, given their published port. Tasks that
+    /// get new clients are not tested. May be called by any thread.
+    public void disconnectIf(BiPredicate<Integer, Target> gone) {
+        proxy.tcp.disconnectIf(
+                (port, target) -> backends.find(target.id()).isEmpty() && gone.test(port, target));
     }
 
     /// Returns the ports that are bound, such as `8080/tcp`, once all that were set are tried.

@@ -144,6 +144,7 @@ public final class Proxy implements AutoCloseable {
                     tickAt = now + TICK_MS;
                     apply(wanted);
                     udp.expire();
+                    tcp.endOrphans();
                     if (isAtRest()) {
                         selector.select(Proxy::onReady);
                     }

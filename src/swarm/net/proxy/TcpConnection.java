@@ -5,6 +5,8 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.function.Consumer;
+import swarm.runtime.Time;
 
 /// Forwards the data between a client and a task. If one end closes its direction, only that
 /// direction is closed. If a connection breaks, the other one is reset too, so that a truncated
@@ -16,12 +18,16 @@ import java.nio.channels.SocketChannel;
 /// Used only by the proxy's thread.
 final class TcpConnection {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    /// The host of an ended task may still send its last reply, with pauses shorter than this.
+    private static final long SILENT_MS = 1_000;
 
     private final Proxy proxy;
     private final End client;
     private final End task;
     /// Called once, when both sockets are closed.
-    private final Runnable closed;
+    private final Consumer<TcpConnection> closed;
+    /// When data of the task was last received or passed on, in monotonic ms.
+    private long repliedAt = Time.now();
 
     /// One of the two sockets.
     private static final class End {
@@ -38,7 +44,8 @@ final class TcpConnection {
         }
     }
 
-    TcpConnection(Proxy proxy, SocketChannel client, SocketChannel task, Runnable closed) {
+    TcpConnection(Proxy proxy, SocketChannel client, SocketChannel task,
+            Consumer<TcpConnection> closed) {
         this.proxy = proxy;
         this.client = new End(client);
         this.task = new End(task);
@@ -61,6 +68,9 @@ final class TcpConnection {
     }
 
     private void onReady(End end, End other) {
+        if (end == task || client.held.hasRemaining()) {
+            repliedAt = Time.now();
+        }
         try {
             flush(end);
             if (end.key.isReadable()) {
@@ -116,6 +126,16 @@ final class TcpConnection {
         end.held = NOTHING;
     }
 
+    /// Resets the connection if it only waits for a task that sends nothing. A slow client still
+    /// gets all that the task has sent.
+    void abortIfSilent() {
+        boolean awaitsReply = !task.finished && !client.held.hasRemaining();
+        boolean cannotSend = task.finished && task.held.hasRemaining();
+        if ((awaitsReply || cannotSend) && Time.now() - repliedAt >= SILENT_MS) {
+            abort();
+        }
+    }
+
     private void abort() {
         reset(client.socket);
         reset(task.socket);
@@ -127,7 +147,7 @@ final class TcpConnection {
         Proxy.close(task.socket);
         drop(client);
         drop(task);
-        closed.run();
+        closed.accept(this);
     }
 
     /// Resets a connection, which its other end can distinguish from a normal end.

@@ -8,7 +8,11 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import swarm.runtime.Time;
 
@@ -16,7 +20,7 @@ import swarm.runtime.Time;
 /// the next is tried. The client is reset if none accepts, or if it has used up its share of the
 /// [Budget]. A [TcpConnection] forwards the data.
 ///
-/// Used only by the proxy's thread.
+/// Used only by the proxy's thread, except for [#disconnectIf].
 final class TcpProxy {
     /// Connection timeout of a task's machine. TCP repeats a lost first packet after a second.
     private static final long CONNECT_MS = 1_500;
@@ -28,12 +32,18 @@ final class TcpProxy {
     private final Consumer<String> log;
     /// The attempts in progress, in the order of their deadlines.
     private final SequencedSet<Attempt> attempts = new LinkedHashSet<>();
+    /// The open connections, and those of them whose tasks are gone.
+    private final Map<TcpConnection, Route> connections = new ConcurrentHashMap<>();
+    private final Set<TcpConnection> orphans = ConcurrentHashMap.newKeySet();
     /// When a refusal was logged last, in monotonic ms.
     private long loggedAt = Time.now() - LOG_INTERVAL_MS;
 
     /// An accepted client, and the tasks that it has not tried yet.
-    private record Client(SocketChannel socket, String name, LoadBalancer balancer,
+    private record Client(SocketChannel socket, String name, int port, LoadBalancer balancer,
             Iterator<Target> untried) { }
+
+    /// The published port and the task of a connection.
+    private record Route(int port, Target target) { }
 
     /// A connection to a task that is being made. `deadline` is in monotonic ms.
     private record Attempt(Client client, Target target, SocketChannel task, long deadline) { }
@@ -68,7 +78,7 @@ final class TcpProxy {
         }
         String name = Budget.client(from.getAddress());
         if (proxy.budget.take(name, SOCKETS)) {
-            tryNext(new Client(socket, name, balancer, balancer.next().iterator()));
+            tryNext(new Client(socket, name, port.number(), balancer, balancer.next().iterator()));
             return;
         }
         TcpConnection.reset(socket);
@@ -119,14 +129,38 @@ final class TcpProxy {
             if (attempt.task().finishConnect()) {
                 attempts.remove(attempt);
                 client.balancer().markReachable(attempt.target());
-                String name = client.name();
-                new TcpConnection(proxy, client.socket(), attempt.task(),
-                        () -> proxy.budget.release(name, SOCKETS)).start();
+                forward(attempt);
             }
         } catch (IOException e) {
             abandon(attempt, e);
             tryNext(client);
         }
+    }
+
+    private void forward(Attempt attempt) {
+        Client client = attempt.client();
+        String name = client.name();
+        var connection = new TcpConnection(proxy, client.socket(), attempt.task(), closed -> {
+            connections.remove(closed);
+            proxy.budget.release(name, SOCKETS);
+        });
+        connections.put(connection, new Route(client.port(), attempt.target()));
+        connection.start();
+    }
+
+    /// See [Mesh#disconnectIf].
+    void disconnectIf(BiPredicate<Integer, Target> gone) {
+        connections.forEach((connection, route) -> {
+            if (gone.test(route.port(), route.target())) {
+                orphans.add(connection);
+            }
+        });
+    }
+
+    /// Resets the connections to tasks that are gone, once their last data is passed on.
+    void endOrphans() {
+        orphans.retainAll(connections.keySet());
+        orphans.forEach(TcpConnection::abortIfSilent);
     }
 
     private void abandon(Attempt attempt, IOException why) {

@@ -1,5 +1,8 @@
 package swarm.net.relay;
 
+import static swarm.runtime.CLibrary.call;
+import static swarm.runtime.CLibrary.function;
+
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -8,13 +11,10 @@ import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
+import swarm.runtime.CLibrary;
 
 /// Reads the IP packets that the kernel routes into a tun device. The JDK has no class for that, so
 /// this one calls the C library. Used by the thread that has opened it.
-///
-/// `long`, `size_t` and `nfds_t` have the size of an address on Linux, 32 or 64 bits.
 ///
 /// Source: Documentation/networking/tuntap.rst in Linux.
 final class TunDevice implements AutoCloseable {
@@ -32,28 +32,24 @@ final class TunDevice implements AutoCloseable {
     private static final int PACKET_BYTES_MAX = 0xffff;
 
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
-    private static final MemoryLayout LONG = Linker.nativeLinker().canonicalLayouts().get("long");
+    private static final MemoryLayout LONG = CLibrary.LONG;
     private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT;
-    private static final MethodHandle OPEN = libc("open",
+    private static final MethodHandle OPEN = function("open",
             FunctionDescriptor.of(INT, ValueLayout.ADDRESS, INT),
             Linker.Option.firstVariadicArg(2));
-    private static final MethodHandle IOCTL = libc("ioctl",
+    private static final MethodHandle IOCTL = function("ioctl",
             FunctionDescriptor.of(INT, INT, LONG, ValueLayout.ADDRESS),
             Linker.Option.firstVariadicArg(2));
     private static final MethodHandle READ =
-            libc("read", FunctionDescriptor.of(LONG, INT, ValueLayout.ADDRESS, LONG));
+            function("read", FunctionDescriptor.of(LONG, INT, ValueLayout.ADDRESS, LONG));
     private static final MethodHandle POLL =
-            libc("poll", FunctionDescriptor.of(INT, ValueLayout.ADDRESS, LONG, INT));
-    private static final MethodHandle CLOSE = libc("close", FunctionDescriptor.of(INT, INT));
+            function("poll", FunctionDescriptor.of(INT, ValueLayout.ADDRESS, LONG, INT));
+    private static final MethodHandle CLOSE = function("close", FunctionDescriptor.of(INT, INT));
 
     private final Arena arena = Arena.ofAuto();
     private final MemorySegment buffer = arena.allocate(PACKET_BYTES_MAX);
     private final MemorySegment poll = arena.allocate(POLLFD_BYTES, Integer.BYTES);
     private final int file;
-
-    private interface Call {
-        int make() throws Throwable;
-    }
 
     /// @throws IOException if there is no such device, or another process reads it
     TunDevice(String name) throws IOException {
@@ -68,28 +64,6 @@ final class TunDevice implements AutoCloseable {
         }
         poll.set(INT, 0, file);
         poll.set(SHORT, EVENTS, POLLIN);
-    }
-
-    /// Returns a function that takes and returns every integer as an `int`, which holds all values
-    /// that are used here.
-    @SuppressWarnings("restricted")
-    private static MethodHandle libc(String name, FunctionDescriptor type, Linker.Option... how) {
-        Linker linker = Linker.nativeLinker();
-        MethodHandle function =
-                linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, how);
-        return MethodHandles.explicitCastArguments(function, MethodType.methodType(int.class,
-                function.type().parameterList().stream()
-                        .<Class<?>>map(its -> its == long.class ? int.class : its).toList()));
-    }
-
-    private static int call(Call call) {
-        try {
-            return call.make();
-        } catch (Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException("a call of the C library has the wrong type", e);
-        }
     }
 
     /// Returns the next packet, which is valid until the next call; an empty one if none waits.

@@ -29,6 +29,7 @@ public final class NodeTraffic implements AutoCloseable {
     final Mesh mesh;
     public final Overlay overlay;
     public final Relay relay;
+    private final ConnectionCleaner cleaner;
     private final Optional<EngineRulesMonitor> engineRules;
     private final NodeContext host;
     private final LocalNode membership;
@@ -52,6 +53,7 @@ public final class NodeTraffic implements AutoCloseable {
         overlay = new Overlay(missing, mesh::awaitBound, host.log()::info, node.problems,
                 saved -> engineRules.ifPresent(monitor -> monitor.onKernelCheck(saved)));
         mesh.onMissingRule(overlay::repair);
+        cleaner = new ConnectionCleaner(mesh, overlay.usable(), node.problems);
         relay = new Relay(state.node(), node.credentials::dialer, node::relayManagers,
                 problem -> node.problems.accept(Problem.Kind.RELAY.of(problem)));
         DockerEngine.of(host.engine()).ifPresent(engine -> engine.socketMounts()
@@ -107,7 +109,9 @@ public final class NodeTraffic implements AutoCloseable {
 
     void set(RouteOutput.SetRoutes routes) {
         engineRules.ifPresent(EngineRulesMonitor::start);
+        cleaner.onDecided(routes.live());
         overlay.set(routes.tables(), () -> {
+            cleaner.onApplied(routes.live());
             relay.set(routes.tables());
             file.run(() -> files.save(routes.known()));
         });
@@ -126,6 +130,7 @@ public final class NodeTraffic implements AutoCloseable {
     @Override public void close() {
         engineRules.ifPresent(EngineRulesMonitor::close);
         overlay.close();
+        cleaner.close();
         mesh.close();
         relay.close();
     }

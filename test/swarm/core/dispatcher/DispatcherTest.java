@@ -266,8 +266,8 @@ class DispatcherTest extends DispatcherFixture {
         change(new Change.Update(task("t1").withDesired(TaskState.SHUTDOWN)));
         commit();
         List<AgentMessage.ToAgent> messages = nextMessages();
-        assertEquals(new AgentMessage.PortBackends(false, List.of(), List.of(new TaskId("t1"))),
-                messages.getFirst());
+        assertEquals(List.of(new TaskId("t1")),
+                assertInstanceOf(AgentMessage.PortBackends.class, messages.getFirst()).gone());
         assertInstanceOf(AgentMessage.AssignChanges.class, messages.getLast());
     }
 

@@ -132,7 +132,7 @@ class RoutesTest {
 
     @Test void taskAtAnIpv6AddressIsReported() {
         send(true, new Peer(N3, "node3", 3, "fd00::3", "fd00::3", List.of(), 0, false, false,
-                true, 0));
+                true, 0, false));
         pass(2, N2);
         assertEquals(List.of("n2"), inKernel());
         assertEquals("cannot forward IPv4 clients to the tasks on node3 at fd00::3", problems());
@@ -180,7 +180,7 @@ class RoutesTest {
 
     @Test void taskOnAnOlderNodeIsReachedWithoutTheTunnel() {
         send(true, new Peer(N3, "node3", 0, "10.9.9.9", "10.9.9.9", List.of(), 0, false, false,
-                true, 0));
+                true, 0, false));
         pass(2, N2, N3);
         assertEquals(List.of("n2", "10.77.0.3"), inKernel());
         assertEquals(List.of("240.0.32.1", "10.77.0.3"), inProxy());

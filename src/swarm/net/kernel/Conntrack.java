@@ -1,0 +1,148 @@
+package swarm.net.kernel;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.function.Predicate;
+import swarm.core.routes.Translation;
+
+/// Deletes entries from the kernel's table of connections. It reads the table in parts and keeps
+/// none of them, so its memory does not depend on the number of entries.
+///
+/// A message is a `struct nfgenmsg` and attributes, which may be nested. An attribute begins with
+/// its length and type in the host's byte order; its value has that of the network.
+///
+/// Source: linux/netfilter/nfnetlink_conntrack.h.
+public final class Conntrack {
+    private static final short CT_GET = 0x101;
+    private static final short CT_DELETE = 0x102;
+    /// The `struct nfgenmsg` for IPv4.
+    private static final byte[] IPV4 = {2, 0, 0, 0};
+    /// The attributes of an entry.
+    private static final short TUPLE_ORIG = 1;
+    private static final short TUPLE_REPLY = 2;
+    private static final short STATUS = 3;
+    private static final short MARK = 8;
+    private static final short ID = 12;
+    private static final short STATUS_MASK = 26;
+    /// The attributes of a tuple, and theirs.
+    private static final short IP = 1;
+    private static final short PROTO = 2;
+    private static final short IP_SRC = 1;
+    private static final short IP_DST = 2;
+    private static final short PROTO_NUM = 1;
+    private static final short SRC_PORT = 2;
+    private static final short DST_PORT = 3;
+
+    private static final int ATTRIBUTE_HEADER_BYTES = 4;
+    /// The bits of an attribute's type that are not flags.
+    private static final int TYPE_MASK = 0x3fff;
+    private static final int MISSING = -1;
+    private static final byte IPS_DST_NAT = 0x20;
+    private static final int TCP = 6;
+    private static final int ENOENT = 2;
+    /// Holds a tuple and an id.
+    private static final int REQUEST_BYTES = 256;
+
+    private final ByteBuffer request =
+            ByteBuffer.allocate(REQUEST_BYTES).order(ByteOrder.nativeOrder());
+
+    private Conntrack() { }
+
+    /// Deletes the entries of TCP over IPv4 whose destination was translated, if they are `stale`.
+    /// An entry is tested after it was read.
+    ///
+    /// @throws IOException if the kernel refuses
+    public static void deleteIf(Predicate<Translation> stale) throws IOException {
+        Conntrack table = new Conntrack();
+        try (NetlinkSocket reader = new NetlinkSocket();
+                NetlinkSocket writer = new NetlinkSocket()) {
+            check(reader.dump(CT_GET, table.filter(), entry -> {
+                if (isTranslatedTcp(entry) && stale.test(translation(entry))) {
+                    table.delete(entry, writer);
+                }
+            }));
+        } catch (LinkageError noLinker) {
+            throw new IOException("this Java cannot call the C library", noLinker);
+        }
+    }
+
+    /// Returns the request for the translated entries. Older kernels send all entries.
+    private ByteBuffer filter() {
+        request.clear().put(IPV4);
+        for (short type : new short[] {STATUS, STATUS_MASK}) {
+            request.putShort((short) (ATTRIBUTE_HEADER_BYTES + Integer.BYTES)).putShort(type)
+                    .put(new byte[] {0, 0, 0, IPS_DST_NAT});
+        }
+        return request.flip();
+    }
+
+    /// The id protects a later connection with the same addresses and ports.
+    private void delete(ByteBuffer entry, NetlinkSocket writer) throws IOException {
+        request.clear().put(IPV4);
+        copy(entry, find(entry, TUPLE_ORIG));
+        copy(entry, find(entry, ID));
+        int error = writer.command(CT_DELETE, request.flip());
+        if (error != ENOENT) {
+            check(error);
+        }
+    }
+
+    private void copy(ByteBuffer entry, int attribute) {
+        int length = NetlinkSocket.align(entry.getChar(attribute));
+        request.put(request.position(), entry, attribute, length);
+        request.position(request.position() + length);
+    }
+
+    private static void check(int error) throws IOException {
+        if (error != 0) {
+            throw new IOException("the kernel refuses access to conntrack with error " + error);
+        }
+    }
+
+    private static boolean isTranslatedTcp(ByteBuffer entry) {
+        return (number(entry, find(entry, STATUS)) & IPS_DST_NAT) != 0
+                && field(entry, TUPLE_ORIG, PROTO, PROTO_NUM) == TCP;
+    }
+
+    private static Translation translation(ByteBuffer entry) {
+        return new Translation(field(entry, TUPLE_ORIG, IP, IP_DST),
+                (int) field(entry, TUPLE_ORIG, PROTO, DST_PORT),
+                field(entry, TUPLE_REPLY, IP, IP_SRC),
+                (int) field(entry, TUPLE_REPLY, PROTO, SRC_PORT),
+                (int) number(entry, find(entry, MARK)));
+    }
+
+    private static long field(ByteBuffer entry, short tuple, short part, short type) {
+        return number(entry, findIn(entry, findIn(entry, find(entry, tuple), part), type));
+    }
+
+    /// Returns the value of the attribute at an offset; 0 if it is [#MISSING].
+    private static long number(ByteBuffer entry, int attribute) {
+        int length = attribute == MISSING ? 0 : entry.getChar(attribute);
+        long value = 0;
+        for (int i = ATTRIBUTE_HEADER_BYTES; i < length; i++) {
+            value = value << Byte.SIZE | Byte.toUnsignedInt(entry.get(attribute + i));
+        }
+        return value;
+    }
+
+    /// Returns the offset of one of the entry's own attributes, or [#MISSING].
+    private static int find(ByteBuffer entry, short type) {
+        return search(entry, entry.position() + IPV4.length, entry.limit(), type);
+    }
+
+    private static int findIn(ByteBuffer entry, int outer, short type) {
+        return outer == MISSING ? MISSING
+                : search(entry, outer + ATTRIBUTE_HEADER_BYTES, outer + entry.getChar(outer), type);
+    }
+
+    private static int search(ByteBuffer entry, int from, int to, short type) {
+        for (int at = from; at < to; at += NetlinkSocket.align(entry.getChar(at))) {
+            if ((entry.getChar(at + Short.BYTES) & TYPE_MASK) == type) {
+                return at;
+            }
+        }
+        return MISSING;
+    }
+}

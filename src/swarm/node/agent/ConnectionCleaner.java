@@ -1,0 +1,121 @@
+package swarm.node.agent;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import swarm.core.model.Problem;
+import swarm.core.routes.LiveTasks;
+import swarm.net.proxy.Mesh;
+import swarm.runtime.Deadline;
+import swarm.runtime.Time;
+
+/// The thread that ends connections to tasks that are gone, and decides when a [ConnectionSweep] is
+/// due: for the first tables, and after a task has ended or was replaced on a suspect node.
+///
+/// A sweep follows the tables that are applied, because older rules would send the clients to the
+/// same task again. It judges by the newest tables, which have every task that has a rule.
+public final class ConnectionCleaner implements AutoCloseable {
+    /// The least time between two sweeps. The kernel walks its whole table for each.
+    private static final long PAUSE_MS = 1_000;
+    /// The time until the next sweep if the kernel has refused, or a suspect host has answered.
+    private static final long RETRY_MS = 15_000;
+
+    private final Mesh mesh;
+    private final boolean hasKernel;
+    private final Consumer<Problem> problems;
+    private final Thread thread = Thread.ofPlatform().name("connections").unstarted(this::run);
+    /// Empty while the agent does not know which tasks run.
+    private volatile Optional<LiveTasks> newest = Optional.empty();
+
+    /// The tables that the kernel has; empty as `newest` is. Guarded by this, as the next three.
+    private Optional<LiveTasks> applied = Optional.empty();
+    /// True if a task has ended since the last sweep began.
+    private boolean ended;
+    /// True if the suspicions may have changed since they were last compared.
+    private boolean suspicious;
+    /// Never unset.
+    private boolean closed;
+
+    /// The last result of [LiveTasks#suspicions]. Used by the thread, as the next two.
+    private Set<String> suspicions = Set.of();
+    /// When to repeat the last sweep, in monotonic ms; never if it has left nothing to do.
+    private long retryAt = Deadline.NEVER;
+    /// Why the last sweep has failed; empty if it has not.
+    private String failure = "";
+
+    /// Without `hasKernel` only the proxy has connections. `problems` receives each new failure,
+    /// and an empty cause when it is over.
+    public ConnectionCleaner(Mesh mesh, boolean hasKernel, Consumer<Problem> problems) {
+        this.mesh = mesh;
+        this.hasKernel = hasKernel;
+        this.problems = problems;
+    }
+
+    /// Takes new tables, before the kernel gets them.
+    public void onDecided(Optional<LiveTasks> tasks) {
+        newest = tasks;
+    }
+
+    /// Takes the tables that the kernel has got. It does not wait for the sweep.
+    public synchronized void onApplied(Optional<LiveTasks> tasks) {
+        if (tasks.isPresent() && tasks.get() != applied.orElse(null)) {
+            ended |= applied.map(tasks.get()::anyEndedSince).orElse(true);
+            suspicious |= hasSuspects(tasks) || hasSuspects(applied);
+        }
+        applied = tasks;
+        if (!closed && (ended || suspicious)) {
+            if (thread.getState() == Thread.State.NEW) {
+                thread.start();
+            }
+            notifyAll();
+        }
+    }
+
+    private static boolean hasSuspects(Optional<LiveTasks> tasks) {
+        return tasks.isPresent() && !tasks.get().suspects().isEmpty();
+    }
+
+    private record Work(Optional<LiveTasks> tasks, boolean due) { }
+
+    private void run() {
+        for (Optional<Work> work = next(0); work.isPresent(); work = next(PAUSE_MS)) {
+            Set<String> before = suspicions;
+            suspicions = work.get().tasks().map(LiveTasks::suspicions).orElse(Set.of());
+            if (work.get().due() || !before.containsAll(suspicions)) {
+                retryAt = Deadline.NEVER;
+                work.get().tasks().ifPresent(this::sweep);
+            }
+        }
+    }
+
+    /// Pauses, and then waits for a change or for the time to try again; empty after `close`.
+    private synchronized Optional<Work> next(long pauseMs) {
+        Time.await(this, Time.now() + pauseMs, () -> closed);
+        Time.await(this, retryAt, () -> closed || ended || suspicious);
+        Work work = new Work(applied, ended || Time.now() >= retryAt);
+        ended = false;
+        suspicious = false;
+        return closed ? Optional.empty() : Optional.of(work);
+    }
+
+    private void sweep(LiveTasks tasks) {
+        ConnectionSweep.Result result =
+                new ConnectionSweep(mesh, hasKernel && tasks.usesKernel(), () -> newest).run();
+        if (result.anySpared() || !result.failure().isEmpty()) {
+            retryAt = Time.now() + RETRY_MS;
+        }
+        if (!failure.equals(result.failure())) {
+            failure = result.failure();
+            problems.accept(Problem.Kind.CONNTRACK.of(failure));
+        }
+    }
+
+    /// Ends the thread, after the sweep that is in progress.
+    @Override public void close() {
+        synchronized (this) {
+            closed = true;
+            notifyAll();
+        }
+        Time.awaitEnd(thread);
+    }
+}
