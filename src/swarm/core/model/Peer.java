@@ -34,6 +34,12 @@ public record Peer(NodeId node, String name, long number, String address, String
         return PAIRS.address(number * (NUMBER_MAX + 1) + caller);
     }
 
+    /// Returns a copy that does not say that the node is down.
+    public Peer withoutDown() {
+        return new Peer(node, name, number, address, source, addresses, mtu, relayed, tunnel, ready,
+                pathMtu, false);
+    }
+
     /// Whether any node calls this one by an address.
     public boolean isCalled(String by) {
         return IpAddress.isV4(by) && PAIRS.offset(by) / (NUMBER_MAX + 1) == number;

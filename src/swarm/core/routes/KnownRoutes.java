@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.model.Backend;
-import swarm.core.model.Network;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.TaskId;
@@ -112,13 +111,13 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
         var ports = backends.since(before.backends);
         var tables = networks.since(before.networks);
         return new SavedRoutes(new AgentMessage.Peers(all, peers.values().stream()
-                        .filter(peer -> !peer.equals(before.peers.get(peer.node()))).toList(),
+                        .filter(peer -> !peer.equals(before.peers.get(peer.node())))
+                        .map(Peer::withoutDown).toList(),
                         before.peers.keySet().stream().filter(id -> !peers.containsKey(id))
                                 .toList(), forwarding),
                 new AgentMessage.PortBackends(all, changed(ports), gone(ports)),
                 new AgentMessage.Networks(all, port,
-                        tables.stream().flatMap(table -> update(table).stream()).toList(),
-                        tables.stream().flatMap(table -> virtualIps(table).stream()).toList()),
+                        tables.stream().flatMap(table -> update(table).stream()).toList()),
                 local, answered);
     }
 
@@ -129,7 +128,8 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
             return Optional.of(AgentMessage.NetworkUpdate.left(change.key()));
         }
         NetworkTable now = change.now().get();
-        Optional<NetworkTable> before = continued(change);
+        Optional<NetworkTable> before =
+                change.before().filter(table -> table.network().equals(now.network()));
         var tasks = now.endpoints()
                 .since(before.map(NetworkTable::endpoints).orElseGet(SharedMap::empty));
         if (before.isPresent() && tasks.isEmpty()) {
@@ -140,28 +140,11 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
                 changed(tasks), gone(tasks)));
     }
 
-    private static Optional<AgentMessage.VirtualIpUpdate> virtualIps(
-            SharedMap.Difference<String, NetworkTable> change) {
-        SharedMap<String, String> before =
-                continued(change).map(NetworkTable::allocated).orElseGet(SharedMap::empty);
-        return change.now().map(now -> now.allocated().since(before))
-                .filter(addresses -> !addresses.isEmpty())
-                .map(addresses -> new AgentMessage.VirtualIpUpdate(change.key(),
-                        changed(addresses), gone(addresses)));
-    }
-
-    /// Returns the earlier table, unless the network has to be saved completely.
-    private static Optional<NetworkTable> continued(
-            SharedMap.Difference<String, NetworkTable> change) {
-        Optional<Network> now = change.now().map(NetworkTable::network);
-        return change.before().filter(table -> now.equals(Optional.of(table.network())));
-    }
-
-    private static <K, V> List<V> changed(List<SharedMap.Difference<K, V>> changes) {
+    private static <V> List<V> changed(List<SharedMap.Difference<TaskId, V>> changes) {
         return changes.stream().flatMap(change -> change.now().stream()).toList();
     }
 
-    private static <K, V> List<K> gone(List<SharedMap.Difference<K, V>> changes) {
+    private static <V> List<TaskId> gone(List<SharedMap.Difference<TaskId, V>> changes) {
         return changes.stream().filter(change -> change.now().isEmpty())
                 .map(SharedMap.Difference::key).toList();
     }

@@ -80,6 +80,25 @@ final class BackendsTest {
         assertEquals(List.of(), backends());
     }
 
+    private List<PortConfig> withdrawnPorts() {
+        look();
+        return publisher.backends.all().withdrawn().orElseThrow().backends().stream()
+                .flatMap(task -> task.ports().stream()).toList();
+    }
+
+    @Test void portsWithoutNewClientsAreKnownUntilTheirTaskEnds() {
+        assertEquals(List.of(), withdrawnPorts());
+        leader.write(new Change.Update(leader.view.service(web).orElseThrow()
+                .withPorts(List.of(port(81, 8_081)))));
+        assertEquals(List.of(port(40_001, 0)), withdrawnPorts());
+        publish(8_080);
+        leader.write(new Change.Update(
+                leader.view.task(TASK).orElseThrow().withDesired(TaskState.SHUTDOWN)));
+        assertEquals(List.of(port(40_001, 8_080)), withdrawnPorts());
+        leader.report(leader.view.task(TASK).orElseThrow(), TaskState.SHUTDOWN);
+        assertEquals(List.of(), withdrawnPorts());
+    }
+
     @Test void tasksOfADownNodeGetConnectionsOnceItIsBack() {
         leader.node("n2");
         Task other = TestObjects.task("t2", "n2", "run");

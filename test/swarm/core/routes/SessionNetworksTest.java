@@ -20,6 +20,7 @@ import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
+import swarm.core.model.VirtualIp;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
@@ -96,6 +97,29 @@ class SessionNetworksTest extends DispatcherFixture {
                 .flatMap(sent -> sent.networks().stream())
                 .flatMap(update -> update.endpoints().stream())
                 .map(NetworkEndpoint::address).toList(), "they use the network");
+    }
+
+    private void createService(String name, String address) {
+        change(new Change.Create(new Service(new ServiceId(name), Version.NONE, WALL, WALL,
+                LeaderFixture.spec(name, ""), Optional.empty(), Service.Endpoint.NONE,
+                Optional.empty(), Optional.empty(), Version.NONE)
+                .withVirtualIps(List.of(new VirtualIp(NET.id(), address + "/24")))));
+    }
+
+    @Test
+    void nodeKnowsTheVirtualAddressesOfServicesWithoutTasks() {
+        createService("first", "10.0.1.2");
+        commit();
+        startLeader();
+        register();
+        start("t1", "n1", "10.0.1.11");
+        KnownRoutes before = KnownRoutes.NONE.with(next());
+        createService("second", "10.0.1.3");
+        AgentMessage.Networks change = next();
+        assertEquals(List.of(), change.networks(), "an empty update would remove the network");
+        KnownRoutes now = before.with(change);
+        assertEquals(List.of("10.0.1.2", "10.0.1.3"), now.networks().first().allocated().values());
+        assertEquals(before, before.with(now.since(before)), "its saved tasks stay");
     }
 
     private static Task in(Task task, TaskState state) {
