@@ -7,13 +7,19 @@
                              the input ends; prints "begun", and at the end the failures
     knock PORT HOST...       requests a page of each host 20 times a second, until the input ends;
                              prints "begun", and at the end the different pages
+    keep HOST PORT           keeps a connection to a server that returns its bytes, without any
+                             timeout, and connects again after an error; prints the connection's
+                             number for each answer
+    fill HOST COUNT          sends the first packet of that many connections, to ports from 1024 on
     capture COMMAND...       runs a command, and prints whether its bytes were seen on eth0
 """
+import itertools
 import select
 import socket
 import subprocess
 import sys
 import threading
+import time
 
 PATIENCE = 60
 TEXT = b"PLAINTEXT."
@@ -103,6 +109,25 @@ def knock(port, *hosts):
         for host in hosts:
             threading.Thread(target=ask, args=(host,), daemon=True).start()
     print(sorted(pages))
+
+
+def keep(host, port):
+    for number in itertools.count():
+        try:
+            with socket.create_connection((host, int(port))) as connection:
+                while connection.send(b"?") and connection.recv(1):
+                    print(number, flush=True)
+                    time.sleep(0.1)
+        except OSError:
+            pass
+        time.sleep(0.1)
+
+
+def fill(host, count):
+    for number in range(int(count)):
+        with socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK) as connection:
+            connection.bind(("", 1024 + number // 100))
+            connection.connect_ex((host, 1024 + number % 100))
 
 
 def capture(*command):

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Test;
 /// ways. Like the official image, this one makes a new database if it finds an empty volume.
 ///
 /// Needs Debian's package `postgresql`, from whose files the image is made.
-class PostgresSoak {
+public class PostgresSoak {
     private static final Duration AWAY = Duration.ofSeconds(10);
     /// The number of further rows that show that the database works again.
     private static final int PROGRESS_ROWS = 20;
     /// Takes the folder of the programs, a folder to work in, and the engines.
-    static final String IMAGE = """
+    public static final String IMAGE = """
             bin=$1; mkdir "$2/image"; cd "$2/image"; shift 2
             mkdir -p bin etc tmp data
             cp "$(command -v busybox)" bin/sh
@@ -81,7 +81,7 @@ class PostgresSoak {
     }
 
     /// Returns the folder of PostgreSQL's programs.
-    static String programs() throws IOException {
+    public static String programs() throws IOException {
         String found = CommandResult.run("sh", "-c",
                 "ls /usr/lib/postgresql/*/bin/pgbench | tail -n 1").text().replace("/pgbench", "");
         TestEngine.need(!found.isEmpty(), "the image is made of Debian's package postgresql");

@@ -116,6 +116,23 @@ class MeshSlow {
     }
 
     @Test
+    void clientsOfATaskThatIsGoneAreResetButGetItsLastReply() throws IOException {
+        int published = Lab.freePort();
+        set(mesh, List.of(backend("a", "tcp", task("a"), published),
+                backend("b", "tcp", task("b"), published)));
+        try (Socket slow = connect(published); Socket idle = connect(published)) {
+            assertEquals('a' + 'b', slow.getInputStream().read() + idle.getInputStream().read());
+            slow.getOutputStream().write(new byte[4 * BULK]);
+            slow.shutdownOutput();
+            assertEquals(0, slow.getInputStream().read());
+            set(mesh, List.of());
+            mesh.disconnectIf((port, _) -> port == published);
+            assertThrows(SocketException.class, () -> idle.getInputStream().read());
+            assertEquals(4 * BULK - 1, slow.getInputStream().readAllBytes().length);
+        }
+    }
+
+    @Test
     void halfClosedConnectionStillReceives() throws IOException {
         int published = Lab.freePort();
         set(mesh, List.of(backend("a", "tcp", task("a"), published)));
