@@ -43,7 +43,7 @@ CACHE         := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/swarm
 JUNIT         := $(CACHE)/$(JUNIT_NAME)
 
 BUNDLE        := build/swarm-linux-$(shell uname -m).tar.gz
-DAEMON_FLAGS   = $(shell sed -n 's/^ *-/-/p' src/swarm/cli/JvmFlags.java)
+DAEMON_FLAGS   = $(shell sed -n 's/^ *-/-/p' src/swarm/cli/host/JvmFlags.java)
 INSTALLING     = JAR=swarm.jar DAEMON_FLAGS='$(DAEMON_FLAGS)'
 PLACE          = DESTDIR=$(DESTDIR) PREFIX=$(PREFIX) UNITDIR=$(UNITDIR)
 

@@ -18,7 +18,7 @@ flags='-XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings
 cache=$lib/swarm.aot start=-cp main=swarm.Main
 for word; do
     case $word in
-    # They are those of cli/JvmFlags.java.
+    # They are those of cli/host/JvmFlags.java.
     daemon) flags='@DAEMON_FLAGS@' cache=$lib/daemon.aot start=-jar main='' ;;
     esac
 done

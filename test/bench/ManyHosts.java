@@ -17,7 +17,7 @@ import java.util.Map;
 /// port, because Docker would need IPVS for those. The plain jar, that of the last release, and
 /// Docker take turns, each on new hosts.
 record ManyHosts(StackHosts hosts, String side, Figures figures) {
-    private static final String FLAGS = "src/swarm/cli/JvmFlags.java";
+    private static final String FLAGS = "src/swarm/cli/host/JvmFlags.java";
     private static final Duration PAUSE = Duration.ofMillis(400);
 
     static String run(int count, long rounds, RunSize size) throws IOException {

@@ -18,6 +18,8 @@ import swarm.cli.command.GlobalFlags;
 import swarm.cli.command.Help;
 import swarm.cli.command.Suggestion;
 import swarm.cli.command.Text;
+import swarm.cli.host.HostEnvironment;
+import swarm.cli.host.SocketWarmup;
 
 /// The command line program. Finds and runs the command, and converts its result to an exit status.
 /// The commands of Docker's group `swarm` exist at the top level too: `swarm init` and

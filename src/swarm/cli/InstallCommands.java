@@ -9,7 +9,7 @@ import swarm.json.Json;
 
 /// `swarm install` and `swarm uninstall`, and the warning that recommends the first.
 ///
-/// Leaves to others: the work, to the script that [Installer] runs.
+/// Leaves to others: the work, to the script that `host.Installer` runs.
 final class InstallCommands {
     static final Command INSTALL = new Command("install", "",
             "Install or upgrade swarm on this host, and start it at each boot",

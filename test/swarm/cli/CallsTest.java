@@ -18,6 +18,7 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.GlobalFlags;
 import swarm.cli.command.ValueParser;
+import swarm.cli.host.HostEnvironment;
 import swarm.core.api.Messages;
 import swarm.core.model.Problem;
 import swarm.json.Json;

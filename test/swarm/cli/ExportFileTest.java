@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import swarm.cli.command.GlobalFlags;
+import swarm.cli.host.HostEnvironment;
 import swarm.io.disk.Backup;
 
 /// The file that `swarm export` leaves on the disk.

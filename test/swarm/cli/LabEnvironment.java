@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import swarm.cli.command.Environment;
 import swarm.cli.command.GlobalFlags;
+import swarm.cli.host.HostEnvironment;
 import swarm.http.HttpClient;
 
 /// Runs a command against a real daemon, in the JVM of the test. A JVM of its own would cost 0.15

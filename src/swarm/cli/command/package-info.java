@@ -3,5 +3,5 @@
 ///
 /// Start with [swarm.cli.command.Command], then [swarm.cli.command.Flag] and
 /// [swarm.cli.command.CommandContext].
-/// Next: `cli.status`.
+/// Next: `cli.host`.
 package swarm.cli.command;

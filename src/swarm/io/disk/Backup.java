@@ -21,7 +21,7 @@ import swarm.runtime.Invariant;
 /// but derived from the passphrase and the salt in the header. `core.store.Snapshot` defines the
 /// content.
 ///
-/// Leaves to others: where the bytes go (`cli.BackupFile`), and what text a passphrase is.
+/// Leaves to others: where the bytes go (`cli.host.BackupFile`), and what text a passphrase is.
 /// Source: RFC 8018 §5.2 (PBKDF2), swarm-state(5).
 public final class Backup {
     /// What OWASP's Password Storage Cheat Sheet advises for HMAC-SHA512. Part of the format.

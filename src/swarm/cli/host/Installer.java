@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.host;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.host;
 
 import java.io.File;
 import java.io.FileDescriptor;
@@ -40,7 +40,7 @@ import swarm.runtime.Time;
 /// The environment of a real call: the daemon's socket, the terminal, files and the clock.
 ///
 /// An edge. All requests of a command use one connection.
-final class HostEnvironment implements Environment {
+public final class HostEnvironment implements Environment {
     /// More than the daemon takes in a request. It ends the reading of an endless device.
     private static final int FILE_BYTES_MAX = 16 << 20;
     /// How long an interrupted command may clean up, if its daemon hangs.
@@ -62,7 +62,7 @@ final class HostEnvironment implements Environment {
     /// What follows the error of a lost connection, once the command only waits; else empty.
     private String continuing = "";
 
-    HostEnvironment(GlobalFlags global) {
+    public HostEnvironment(GlobalFlags global) {
         this.global = global;
     }
 
@@ -369,7 +369,7 @@ final class HostEnvironment implements Environment {
 
     /// Returns the command that starts this program. With `java -jar` the class path is the jar,
     /// even if an old `java` has started a newer one.
-    static String program(String classPath) {
+    public static String program(String classPath) {
         return !classPath.endsWith(".jar") ? "swarm" : "java -jar "
                 + (classPath.matches("[\\w@%+=:,./-]+") ? classPath
                 : "'" + classPath.replace("'", "'\\''") + "'");

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.host;
 
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -9,8 +9,8 @@ import java.nio.channels.SocketChannel;
 /// socket loads the JDK's security providers, for a random number that is not needed here.
 ///
 /// An edge.
-final class SocketWarmup extends Thread {
-    SocketWarmup() {
+public final class SocketWarmup extends Thread {
+    public SocketWarmup() {
         super("early-socket");
         setDaemon(true);
         // Otherwise the JDK creates its channel provider through method handles, which takes 10 ms.

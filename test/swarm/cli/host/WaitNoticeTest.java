@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.host;
 
 import java.io.File;
 import java.io.IOException;

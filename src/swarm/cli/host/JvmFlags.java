@@ -1,4 +1,4 @@
-package swarm.cli;
+package swarm.cli.host;
 
 import java.util.List;
 
