@@ -23,10 +23,12 @@ public final class Phrases {
 
     private static final String NO_DOCKER = "Cannot connect to the Docker daemon";
 
-    /// An engine passes on the words of a registry that demands or refuses a login.
+    /// An engine passes on the words of a registry that demands or refuses a login. With the
+    /// containerd store it drops the error's code (moby daemon/containerd/registry_errors.go).
     private static final Pattern LOGIN_REFUSED = Pattern.compile("(?is)No such image: \\S+ \\(.*"
             + "(no basic auth credentials|unauthorized|authentication required|access denied"
-            + "|denied: |authorization failed|403 Forbidden).*");
+            + "|denied: |: denied|authorization failed|403 Forbidden|access forbidden"
+            + "|unauthenticated|token has expired).*");
 
     private Phrases() { }
 
