@@ -1,6 +1,7 @@
 #!/bin/sh
 # Installs swarm over ssh, and forms a swarm with pinned volumes. The hosts need Java 25 and a Docker
-# engine. They must admit you as root, or as a user whose sudo asks for no password.
+# engine. They must admit you as root, or as a user whose sudo asks for no password. Their firewalls
+# must admit 2377/tcp on managers, and 4789/udp between all hosts.
 #
 #     ssh.sh 192.168.1.10 node1 node2 node3 admin@node4
 #
@@ -34,7 +35,11 @@ on() {
 # enter HOST ROLE: joins the host. One that has joined before may have to be promoted.
 enter() {
     token=$(on "$first" "swarm join-token --quiet $2")
-    echo "$token" | on "$1" "$member || swarm join --token-file - $address"
+    echo "$token" | on "$1" "$member || swarm join --token-file - $address" || {
+        echo "$1 has not joined. Firewalls must admit 2377/tcp on managers, and 4789/udp" \
+            "between all hosts; see \`man swarm-net\`." >&2
+        exit 1
+    }
     [ "$2" = manager ] || return 0
     worker=$(on "$1" 'swarm status --format json' \
         | sed -n 's/^{"NodeID":"\([^"]*\)","Manager":false.*/\1/p')

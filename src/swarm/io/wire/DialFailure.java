@@ -3,6 +3,7 @@ package swarm.io.wire;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.security.cert.CertificateException;
@@ -17,13 +18,17 @@ final class DialFailure {
     private DialFailure() { }
 
     /// Explains a failure to connect. The kernel's timeout is a `ConnectException` too, but the
-    /// dial's own comes long before it.
+    /// dial's own comes long before it. firewalld rejects with an ICMP error, which looks like a
+    /// missing route.
     static IOException connecting(String addr, IOException e) {
         return switch (e) {
             case ConnectException refused -> with(new ConnectException(
                     "nothing listens at " + addr + " (connection refused)"), e);
             case SocketTimeoutException silent -> with(new SocketTimeoutException("no answer from "
                     + addr + ": the machine is off, or a firewall drops the connection"), e);
+            case NoRouteToHostException rejected -> new IOException("cannot connect to " + addr
+                    + ": the machine is off, or its firewall rejects this port (" + e.getMessage()
+                    + ")", e);
             default -> new IOException("cannot connect to " + addr + ": " + e.getMessage(), e);
         };
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.BindException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import org.junit.jupiter.api.Test;
 import swarm.http.Endpoint;
 import swarm.http.ReverseProxy;
@@ -22,5 +23,12 @@ class DialFailureTest {
         ConnectException failure = new ConnectException();
         failure.initCause(new BindException("Keine Berechtigung"));
         assertTrue(ReverseProxy.unreachable(Endpoint.unix("/s"), failure).contains("as root"));
+    }
+
+    @Test
+    void rejectionByIcmpNamesTheFirewall() {
+        String message = DialFailure.connecting("10.0.0.1:2377",
+                new NoRouteToHostException("Keine Route zum Zielrechner")).getMessage();
+        assertTrue(message.contains("2377: the machine is off, or its firewall rejects"), message);
     }
 }
