@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -27,6 +30,9 @@ import java.util.stream.Collectors;
 /// Source: the start method `forkserver` of Python's multiprocessing.
 final class ForkServer {
     private static final int FIELDS = 4;
+    /// A longer input goes through a file. Where `sh` is bash, it reads its commands byte by byte
+    /// (POSIX sh, STDIN), which takes about a millisecond for each kilobyte.
+    private static final int INLINE_CHARS_MAX = 4_096;
     /// That of the names of files, which are among the arguments.
     private static final Charset ENCODING = Charset.forName(System.getProperty("native.encoding"));
 
@@ -47,15 +53,46 @@ final class ForkServer {
     /// Runs a program. The result is empty if the shell had ended, and so has not started it.
     Future<Optional<Subprocess.Result>> run(String input, List<String> words) throws IOException {
         String program = words.stream().map(ForkServer::quoted).collect(Collectors.joining(" "));
-        String fed = input.isEmpty() ? "exec </dev/null " + program
-                : "printf %s " + quoted(input) + " | " + program;
-        if (fed.indexOf('\0') >= 0) {
+        if (program.indexOf('\0') >= 0 || input.indexOf('\0') >= 0) {
             throw new IOException("cannot pass a zero byte to " + words.getFirst());
         }
+        return thread.submit(() -> feed(input, program));
+    }
+
+    private Optional<Subprocess.Result> feed(String input, String program) throws IOException {
+        if (input.isEmpty()) {
+            return execute("exec </dev/null " + program);
+        }
+        Optional<Path> file = input.length() > INLINE_CHARS_MAX ? save(input) : Optional.empty();
+        if (file.isEmpty()) {
+            return execute("printf %s " + quoted(input) + " | " + program);
+        }
+        try {
+            return execute("exec <" + quoted(file.get().toString()) + " " + program);
+        } finally {
+            file.get().toFile().delete();
+        }
+    }
+
+    /// Returns a new file with the input, which only this user can read. Empty if it cannot be
+    /// written: programs must also run while the disk is full.
+    private static Optional<Path> save(String input) {
+        Optional<Path> file = Optional.empty();
+        try {
+            file = Optional.of(Files.createTempFile("swarm-input", ""));
+            Files.write(file.get(), input.getBytes(ENCODING), StandardOpenOption.WRITE);
+            return file;
+        } catch (IOException full) {
+            file.ifPresent(partial -> partial.toFile().delete());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Subprocess.Result> execute(String pipeline) throws IOException {
         // The braces keep a command that is cut short from running.
-        String command = "{ printf '\\0'; errors=$(" + fed + " 2>&1 >&3 3>&-); "
+        String command = "{ printf '\\0'; errors=$(" + pipeline + " 2>&1 >&3 3>&-); "
                 + "printf '\\0%s\\0%s\\0' $? \"$errors\"; } 3>&1\n";
-        return thread.submit(() -> send(command) ? Optional.of(receive()) : Optional.empty());
+        return send(command) ? Optional.of(receive()) : Optional.empty();
     }
 
     private static String quoted(String text) {

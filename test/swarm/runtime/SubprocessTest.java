@@ -1,10 +1,13 @@
 package swarm.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -41,9 +44,18 @@ class SubprocessTest {
         String text = "a 'b' \"c\" $HOME `d` $(e) \\0 \\ %s * ; ) }\n#\tf";
         assertEquals(text + "||" + text + "|",
                 Subprocess.run("", 60, "printf", "%s|", text, "", text).output());
+        assertEquals(text, Subprocess.run(text, 60, "cat").output());
         assertEquals(text.repeat(20_000), Subprocess.run(text.repeat(20_000), 60, "cat").output());
         assertEquals("", Subprocess.run("", 60, "cat").output());
         assertThrows(IOException.class, () -> Subprocess.run("", 60, "echo", "a\0b"));
+    }
+
+    @Test void largeInputBypassesTheShellInAPrivateFileThatIsDeleted() throws IOException {
+        String[] input = Subprocess.run("x".repeat(200_000), 60, "sh", "-c",
+                "stat -L -c '%F %a' /proc/self/fd/0; readlink /proc/self/fd/0").output()
+                .split("\n");
+        assertEquals("regular file 600", input[0]);
+        assertFalse(Files.exists(Path.of(input[1])));
     }
 
     @Test void programThatIgnoresItsInputKeepsItsStatus() throws IOException {
