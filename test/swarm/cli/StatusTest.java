@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import run.Recording;
+import swarm.cli.command.SpecPatch;
 import swarm.core.model.Problem;
 import swarm.json.Json;
 
@@ -49,6 +50,20 @@ class StatusTest extends StatusFixture {
         String shown = shown();
         assertTrue(shown.contains("unreachable: node3 (n3)."), shown);
         assertTrue(shown.contains("`swarm node demote n3`, then `swarm node rm n3`"), shown);
+    }
+
+    @Test
+    void remedyForALostManagerNamesUnlockUnderAutolock() {
+        have(3, 1);
+        lose(3, "down", "heartbeat failure");
+        lose(4, "down", "heartbeat failure");
+        script("", "");
+        assertFalse(shown().contains("unlock"));
+        world.respondWith("GET /info", 200, SpecPatch.put(Json.obj().with("Swarm",
+                Json.obj().with("NodeID", "n1").with("ControlAvailable", true)),
+                "Swarm.Cluster.Spec.EncryptionConfig", Json.obj().with("AutoLockManagers", true)));
+        String shown = shown();
+        assertEquals(2, shown.split("`swarm unlock`").length, shown);
     }
 
     @Test

@@ -24,6 +24,9 @@ final class StatusProblems {
     private static final int NAMES_MAX = 5;
     private static final String WITHOUT_QUORUM =
             "the tasks on other nodes go on running, but nothing can be changed or moved.";
+    /// A locked manager cannot connect, so to the others it looks like a stopped one.
+    private static final String UNLOCK =
+            " After each start a manager is locked, until you run `swarm unlock` there.";
 
     private final SwarmState state;
     /// By id, in the order of the table.
@@ -127,13 +130,17 @@ final class StatusProblems {
         if (problem.is(Kind.NODE_LEFT)) {
             return Kind.NODE_LEFT.about(arguments(ids), "").remedy();
         }
+        boolean anyManager = ids.stream().anyMatch(this::isManager);
+        String unlock = anyManager && state.locksManagers() ? UNLOCK : "";
+        if (problem.is(Kind.DAEMON_STOPPED)) {
+            return problem.remedy() + unlock;
+        }
         if (!problem.is(Kind.NODE_DOWN) && !problem.is(Kind.MANAGER_UNREACHABLE)) {
             return problem.remedy();
         }
-        boolean anyManager = ids.stream().anyMatch(this::isManager);
         if (!mayBeReplaced(ids.getFirst())) {
             Kind kind = anyManager ? Kind.MANAGER_UNREACHABLE : Kind.NODE_DOWN;
-            return kind.about(arguments(ids), "").remedy();
+            return kind.about(arguments(ids), "").remedy() + unlock;
         }
         String demotion = anyManager ? "`swarm node demote " + arguments(ids) + "`, then " : "";
         return "Another node of that name is up. If it has replaced this one, run " + demotion
@@ -194,7 +201,7 @@ final class StatusProblems {
     }
 
     private boolean isManager(String id) {
-        return !nodes.get(id).obj("ManagerStatus").isEmpty();
+        return !nodes.getOrDefault(id, Json.obj()).obj("ManagerStatus").isEmpty();
     }
 
     private boolean isDown(String id) {

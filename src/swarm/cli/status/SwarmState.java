@@ -29,6 +29,12 @@ public record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> n
         return info.obj("Swarm").bool("ControlAvailable");
     }
 
+    /// Whether a manager needs the unlock key after each start.
+    boolean locksManagers() {
+        return info.obj("Swarm").obj("Cluster").obj("Spec").obj("EncryptionConfig")
+                .bool("AutoLockManagers");
+    }
+
     /// Whether nodes and services are the answering manager's last copy, for lack of a leader.
     boolean isStale() {
         return Problem.Kind.NO_LEADER.isIn(problems);
