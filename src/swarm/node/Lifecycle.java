@@ -509,7 +509,7 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     public String hostname() {
-        return host.hostname();
+        return member().map(node -> node.local().host).orElse(host).hostname();
     }
 
     public String dataPathWarning(Route.Restore wanted) {

@@ -64,8 +64,8 @@ public final class SwarmNode implements AutoCloseable {
     ///
     /// @throws IOException with a one-sentence message if the state cannot be read or is damaged
     SwarmNode(NodeContext host, NodeState state, Consumer<SwarmNode> removed) throws IOException {
-        this.host = host;
-        self = new LocalNode(host, state, current::status, new LocalNode.Callbacks(
+        this.host = host.withFixedName();
+        self = new LocalNode(this.host, state, current::status, new LocalNode.Callbacks(
                 problem -> mailbox.put(new AgentInput.ProblemChanged(problem)), this::onRival,
                 this::reportCertificate));
         router = new LeaderRouter(self, current);

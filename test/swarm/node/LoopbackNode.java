@@ -51,7 +51,7 @@ final class LoopbackNode implements AutoCloseable {
     LoopbackNode(Path state) throws IOException {
         dir = StateDir.open(state);
         lifecycle = new Lifecycle(new NodeContext(dir, RANDOM, new NoEngine(),
-                state.getFileName().toString(), log, Throwable::printStackTrace));
+                state.getFileName()::toString, log, Throwable::printStackTrace));
     }
 
     Route.Init atOwnAddress() {

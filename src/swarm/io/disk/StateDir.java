@@ -82,6 +82,10 @@ public final class StateDir implements AutoCloseable {
     /// of other nodes may.
     public static final String PORTS = "ports.json";
 
+    /// The daemon's options `--engine` and `--hostname`, for a start that lacks them.
+    public static final String ENGINE = "engine";
+    public static final String HOSTNAME = "hostname";
+
     /// What past memberships have left in the engine.
     public static final String LEFTOVERS = "leftovers.json";
     /// The heap with which the daemon ran out of memory.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import swarm.http.HttpServer;
 import swarm.http.ServerLimits;
 import swarm.io.disk.StateDir;
@@ -28,6 +29,7 @@ import swarm.runtime.EventLog;
 public final class Daemon {
     /// How long a stop waits for requests in progress.
     private static final long STOP_MS = 2_000;
+    private static final Path HOSTNAME = Path.of("/proc/sys/kernel/hostname");
 
     private final MemoryExit memory = new MemoryExit();
     private final EventLog log = new EventLog(System.err, memory::check);
@@ -70,23 +72,39 @@ public final class Daemon {
     }
 
     private void serve(Settings settings) throws IOException, InterruptedException {
+        try (StateDir dir = StateDir.open(settings.dataDir())) {
+            serve(settings, dir, new SavedOptions(dir, settings));
+        }
+        log.info("swarm daemon stopped");
+    }
+
+    private void serve(Settings settings, StateDir dir, SavedOptions options)
+            throws IOException, InterruptedException {
         SecureRandom random = new SecureRandom();
-        try (StateDir dir = StateDir.open(settings.dataDir());
-                SocketFile socket = SocketFile.bind(settings.socket(), settings.group());
+        try (SocketFile socket = SocketFile.bind(settings.socket(), settings.group());
                 EngineGateway gateway =
-                        EngineGateway.open(settings.engine(), settings.socket(), dir)) {
+                        EngineGateway.open(options.engine(), settings.socket(), dir)) {
+            save(options);
             socket.adoptGroup(gateway.engine());
             if (DockerEngine.of(gateway.engine()).isPresent()) {
                 hideSecrets(dir);
             }
             memory.beginLoading(new MemoryShortage(dir.files()));
             NodeContext host = new NodeContext(dir, random,
-                    gateway.engine(), hostname(settings), log, this::fail);
+                    gateway.engine(), hostname(options), log, this::fail);
             try (Lifecycle lifecycle = new Lifecycle(host)) {
                 serve(lifecycle, settings, socket, gateway);
             }
         }
-        log.info("swarm daemon stopped");
+    }
+
+    /// A daemon must also start on a full disk. sd_notify(3) has the variable.
+    private void save(SavedOptions options) {
+        try {
+            options.save(System.getenv("NOTIFY_SOCKET") != null);
+        } catch (IOException full) {
+            log.warn("cannot save --engine and --hostname for the next start", full);
+        }
     }
 
     private void hideSecrets(StateDir dir) {
@@ -173,10 +191,18 @@ public final class Daemon {
         over.countDown();
     }
 
-    private static String hostname(Settings settings) throws IOException {
-        if (settings.hostname().isPresent()) {
-            return settings.hostname().get();
+    /// Returns the source of the node's name: the option, or else the host's present name.
+    private static Supplier<String> hostname(SavedOptions options) throws IOException {
+        if (options.hostname().isPresent()) {
+            return options.hostname()::get;
         }
-        return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        String atStart = Files.readString(HOSTNAME).strip();
+        return () -> {
+            try {
+                return Files.readString(HOSTNAME).strip();
+            } catch (IOException tooManyFiles) {
+                return atStart;
+            }
+        };
     }
 }

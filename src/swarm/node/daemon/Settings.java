@@ -11,9 +11,9 @@ import swarm.core.model.HostPort;
 import swarm.http.Endpoint;
 import swarm.io.engine.docker.DockerTls;
 
-/// The settings of a daemon. The command line has already checked the flags and filled in every
-/// default. An empty address means that the node keeps its current one.
-record Settings(Path dataDir, Path socket, String engine, Optional<String> hostname,
+/// The settings of a daemon. The command line has already checked the flags and filled in the
+/// paths. An empty address means that the node keeps its current one.
+record Settings(Path dataDir, Path socket, Optional<String> engine, Optional<String> hostname,
         Optional<String> group, String advertise, String listen, Optional<Api> api,
         Optional<InetSocketAddress> metrics) {
     private static final List<String> API_FLAGS =
@@ -36,7 +36,8 @@ record Settings(Path dataDir, Path socket, String engine, Optional<String> hostn
                     + "\", expected unix:///path/to/socket");
         }
         return new Settings(Path.of(given.get("--data-dir")).toAbsolutePath(),
-                Path.of(host.path()).toAbsolutePath(), given.getOrDefault("--engine", "docker"),
+                Path.of(host.path()).toAbsolutePath(),
+                Optional.ofNullable(given.get("--engine")),
                 Optional.ofNullable(given.get("--hostname")),
                 Optional.ofNullable(given.get("--group")),
                 given.getOrDefault("--advertise-addr", ""),

@@ -37,7 +37,7 @@ public record Origin(String machine, long inode, String hostname, List<String> a
     public static void claim(NodeContext host) {
         try {
             Origin here = here(host);
-            if (!saved(host).equals(Optional.of(here))) {
+            if (!saved(host.dir()).equals(Optional.of(here))) {
                 host.files().replace(StateDir.ORIGIN, RecordCodec.toBytes(here, JsonView.LOG));
             }
         } catch (IOException full) {
@@ -48,7 +48,7 @@ public record Origin(String machine, long inode, String hostname, List<String> a
     /// Records that this directory is a copy, although nothing on this host shows that.
     static void disclaim(NodeContext host) {
         try {
-            Origin made = saved(host).orElse(here(host));
+            Origin made = saved(host.dir()).orElse(here(host));
             host.files().replace(StateDir.ORIGIN, RecordCodec.toBytes(
                     new Origin(made.machine, NO_INODE, made.hostname, made.addresses),
                     JsonView.LOG));
@@ -62,9 +62,13 @@ public record Origin(String machine, long inode, String hostname, List<String> a
     }
 
     public static boolean isCopy(NodeContext host) throws IOException {
-        Origin here = here(host);
-        return saved(host).filter(made -> made.inode != here.inode
-                || !made.machine.equals(here.machine)).isPresent();
+        return isCopy(host.dir());
+    }
+
+    public static boolean isCopy(StateDir dir) throws IOException {
+        long inode = dir.inode();
+        return saved(dir).filter(made -> made.inode != inode
+                || !made.machine.equals(machineId())).isPresent();
     }
 
     /// Compares this directory and this host with the record.
@@ -72,7 +76,7 @@ public record Origin(String machine, long inode, String hostname, List<String> a
         if (!isCopy(host)) {
             return DirectoryOrigin.ORIGINAL;
         }
-        Origin made = saved(host).orElseThrow();
+        Origin made = saved(host.dir()).orElseThrow();
         boolean sameAddress = HostInterface.anyHas(InetAddress.ofLiteral(state.addr()))
                 || made.addresses.equals(hostAddresses());
         return DirectoryOrigin.ofCopy(made.machine.equals(machineId()),
@@ -81,11 +85,11 @@ public record Origin(String machine, long inode, String hostname, List<String> a
 
     /// Returns the name of the host that has claimed the directory last; empty text if none has.
     public static String claimedBy(NodeContext host) throws IOException {
-        return saved(host).map(Origin::hostname).orElse("");
+        return saved(host.dir()).map(Origin::hostname).orElse("");
     }
 
-    private static Optional<Origin> saved(NodeContext host) throws IOException {
-        Optional<byte[]> bytes = host.files().read(StateDir.ORIGIN);
+    private static Optional<Origin> saved(StateDir dir) throws IOException {
+        Optional<byte[]> bytes = dir.files().read(StateDir.ORIGIN);
         try {
             return bytes.isEmpty() ? Optional.empty()
                     : Optional.of(RecordCodec.fromBytes(Origin.class, bytes.get()));

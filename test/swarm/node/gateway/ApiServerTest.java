@@ -26,7 +26,7 @@ class ApiServerTest {
                 EngineGateway gateway = EngineGateway.open("none", dir.resolve("socket"), state);
                 EventLog log = new EventLog(System.err, _ -> { });
                 Lifecycle lifecycle = new Lifecycle(new NodeContext(state,
-                        new SecureRandom(), gateway.engine(), "one", log, _ -> { }))) {
+                        new SecureRandom(), gateway.engine(), () -> "one", log, _ -> { }))) {
             assertEquals("one", new ApiServer(lifecycle, gateway, List::of).info().str("Name"));
         }
     }
