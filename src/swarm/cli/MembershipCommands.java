@@ -34,13 +34,14 @@ final class MembershipCommands {
                     .sets("DataPathAddr"),
             flag("listen-addr", STRING, "Address or interface to listen at (default 0.0.0.0:2377)")
                     .sets("ListenAddr"));
-    static final List<Flag> INIT_FLAGS = Flag.concat(
-            Flag.concat(JOINING, SettingFlags.SETTINGS),
+    static final List<Flag> NETWORK_FLAGS = List.of(
             flag("data-path-port", UINT, "UDP port for networks (default 4789)")
                     .sets("DataPathPort"),
             flag("default-addr-pool", LIST, "Addresses for networks").adds("DefaultAddrPool"),
             flag("default-addr-pool-mask-length", UINT, "Size of one network (default 24)")
-                    .sets("SubnetSize"),
+                    .sets("SubnetSize"));
+    static final List<Flag> INIT_FLAGS = Flag.concat(
+            Flag.concat(Flag.concat(JOINING, SettingFlags.SETTINGS), NETWORK_FLAGS),
             flag("force-new-cluster", SWITCH, "Recover from lost quorum with this manager's state")
                     .sets("ForceNewCluster"));
     static final List<Flag> JOIN_FLAGS = Flag.concat(JOINING,
@@ -76,8 +77,10 @@ final class MembershipCommands {
                 : "this node to check its engine and start as a manager");
         switch (outcome) {
             case Done(String id) -> printFirstManager(context, id);
-            case Refused(CommandException why) ->
+            case Refused(CommandException why) -> {
                 context.print(back(context, mayResume, why) + ".\n");
+                new IgnoredFlags(context).warn();
+            }
         }
     }
 
