@@ -22,6 +22,20 @@ here=$(dirname "$0")
 case $verb in uninstall | remove) action=uninstall ;; *) action=install ;; esac
 fail() { echo "cannot $action swarm: $*" >&2; exit 1; }
 
+# What precedes root's commands in a hint. As in cli/host/Invocation.java, a shell of root needs none.
+sudo=${SUDO_USER:+sudo }
+! echo "${SUDO_COMMAND:-}" | grep -qxE '[^ ]*/([a-z]*sh|su)( -[^ ]*| root)*' || sudo=
+
+# Prints the installed command as the user has to type it. On RHEL, sudo's PATH lacks /usr/local/bin.
+program() {
+    # shellcheck disable=SC3013 # POSIX has -ef since 2024
+    if [ "$(command -v swarm)" -ef "$PREFIX/bin/swarm" ]; then
+        echo "${sudo}swarm"
+    else
+        echo "$sudo$PREFIX/bin/swarm"
+    fi
+}
+
 has_systemd() { [ -d /run/systemd/system ]; }
 unit_property() { systemctl show --value --property="$1" "${2:-swarm.service}" 2>/dev/null; }
 
@@ -44,14 +58,12 @@ is_other_installation() {
 
 # Chooses the installation that systemd starts, or else the one in /usr/local.
 choose_installation() {
-    # The `swarm` on the path is not that of a new bundle.
-    ! is_bundled || PROGRAM=${java_home%/lib/swarm/java}/bin/swarm
-    [ "$(id -u)" = 0 ] || fail "permission denied; run \`sudo $PROGRAM $action\`"
+    [ "$(id -u)" = 0 ] || fail "permission denied; run \`$SUDO_PROGRAM $action\`"
     ! has_systemd || systemctl daemon-reload
     find_unit
     DESTDIR='' PREFIX=${unit_prefix:-/usr/local}
     ! is_other_installation || fail "this command belongs to ${JAR%/lib/swarm/swarm.jar}, which" \
-        "systemd does not start; run \`make $action PREFIX=${JAR%/lib/swarm/swarm.jar}\` in a clone"
+        "systemd does not start; run \`${sudo}make $action PREFIX=${JAR%/lib/swarm/swarm.jar}\` in a clone"
     UNITDIR=$PREFIX/lib/systemd/system
     # If both files exist, the one that systemd uses is the administrator's copy.
     [ -z "$unit_prefix" ] || [ -e "$UNITDIR/swarm.service" ] || UNITDIR=${unit%/*}
@@ -87,10 +99,10 @@ start_unit() {
         echo "Starting the daemon."
     fi
     systemctl restart swarm.service \
-        || fail "its files are in place, but the daemon does not start; see \`journalctl -u swarm\`"
+        || fail "its files are in place, but the daemon does not start; see \`${sudo}journalctl -u swarm\`"
     echo "The daemon runs, and starts at each boot."
     [ -e "$(unit_setting SWARM_DATA_DIR)/node.json" ] \
-        || echo "Next: \`swarm init\`, or \`swarm join\`."
+        || echo "Next: \`$(program) init\`, or \`$(program) join\`."
 }
 
 name_command() {
@@ -103,13 +115,13 @@ name_command() {
 
 name_next_step() {
     if ! has_systemd; then
-        echo "Next: \`swarm init\`, or \`swarm join\`. An older daemon runs on until" \
-            "\`swarm daemon --stop\`."
+        echo "Next: \`$(program) init\`, or \`$(program) join\`. An older daemon runs on until" \
+            "\`$(program) daemon --stop\`."
     elif systemctl daemon-reload && systemctl --quiet is-active swarm.service; then
-        echo "Next: \`systemctl restart swarm\` starts the new version. Tasks keep running."
+        echo "Next: \`${sudo}systemctl restart swarm\` starts the new version. Tasks keep running."
     else
-        echo "Next: \`systemctl enable --now swarm\` starts the daemon now and at each boot. Then" \
-            "\`swarm init\`, or \`swarm join\`."
+        echo "Next: \`${sudo}systemctl enable --now swarm\` starts the daemon now and at each boot. Then" \
+            "\`$(program) init\`, or \`$(program) join\`."
     fi
 }
 
@@ -127,7 +139,7 @@ stop_and_remove() {
     echo "Removed swarm from $PREFIX. No state directory and no container was removed."
     [ "$unit_prefix" != "$PREFIX" ] || [ ! -e "$state/node.json" ] \
         || echo "This host is still a node of its swarm: its tasks keep running, and $state has" \
-            "its state. To end both, install swarm again, and run \`swarm leave --force\` first."
+            "its state. To end both, install swarm again, and run \`$(program) leave --force\` first."
     name_remaining_daemons
 }
 

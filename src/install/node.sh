@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154 # `sudo` is set by install.sh
 # The daemon that already runs on this host, and its settings; to be sourced by install.sh.
 #
 # A daemon does not save its settings, so they are read from its process (proc(5)). A setting is
@@ -142,7 +142,7 @@ refuse_other_unit() {
     [ -n "$pid" ] || return 0
     other=$(sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/$pid/cgroup" | tail -n 1)
     [ "${other:-swarm.service}" = swarm.service ] || [ "$(unit_property MainPID "$other")" != "$pid" ] \
-        || fail "the unit $other runs the daemon; run \`systemctl disable --now $other\`, and try" \
+        || fail "the unit $other runs the daemon; run \`${sudo}systemctl disable --now $other\`, and try" \
             "again. Containers keep running"
 }
 
@@ -160,7 +160,7 @@ warn_of_restart() {
     warnings=$(
         [ ! -e "$(daemon_setting SWARM_DATA_DIR)/locked.keys" ] \
             || echo "Warning: this manager will be locked after its restart, until" \
-                "\`swarm unlock\` gets the unlock key."
+                "\`$(program) unlock\` gets the unlock key."
         ! quorum_needs_daemon \
             || echo "Warning: the quorum needs this manager, so the swarm accepts no changes" \
                 "until it is back."
@@ -191,7 +191,7 @@ name_remaining_daemons() {
     for pid in $(possible_daemons); do
         if grep -qsaF -e "$PREFIX/lib/swarm/swarm.jar" -e "$PREFIX/bin/../lib/swarm/swarm.jar" \
             "/proc/$pid/cmdline"; then
-            echo "The daemon of user $(stat -c %U "/proc/$pid") keeps running; stop it with: kill $pid"
+            echo "The daemon of user $(stat -c %U "/proc/$pid") keeps running; stop it with: ${sudo}kill $pid"
         fi
     done
 }

@@ -34,4 +34,4 @@ case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; e
 export MALLOC_ARENA_MAX=1
 # shellcheck disable=SC2086 # the flags are words
 exec "$JDK/bin/java" $flags ${cache:+-Xlog:disable "-XX:AOTCache=$cache"} \
-    -Dswarm.program=swarm $start "$lib/swarm.jar" $main "$@"
+    -Dswarm.program=swarm "-Dswarm.launcher=$0" $start "$lib/swarm.jar" $main "$@"

@@ -18,6 +18,7 @@
 set -eu
 
 cd "$(dirname "$0")/../.."
+unset SUDO_USER    # hints would begin with sudo
 cache=${XDG_CACHE_HOME:-${HOME:-}/.cache}/swarm
 
 unshared() {

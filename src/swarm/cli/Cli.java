@@ -16,6 +16,7 @@ import swarm.cli.command.Environment;
 import swarm.cli.command.Flag;
 import swarm.cli.command.GlobalFlags;
 import swarm.cli.command.Help;
+import swarm.cli.command.HostNode;
 import swarm.cli.command.Suggestion;
 import swarm.cli.command.Text;
 import swarm.cli.host.HostEnvironment;
@@ -37,7 +38,7 @@ public final class Cli {
                     "Let the daemon listen on Docker's socket, or the engine again", _ -> {
                         throw CommandException.of("docker-socket is a command of an installed "
                                 + "swarm: run `swarm install`, then `/usr/local/bin/swarm "
-                                + "docker-socket`");
+                                + "docker-socket` as root");
                     }),
             new Command("events", "", "Show events as they happen (runs docker)", DOCKER),
             new Command("exec", "TASK COMMAND", "Run a command in a task on any node (runs docker)",
@@ -148,6 +149,7 @@ public final class Cli {
             return;
         }
         args.global.complete(environment);
+        HostNode.check(name, outer);
         command.action().run(new CommandContext(args, environment));
     }
 
@@ -172,6 +174,7 @@ public final class Cli {
 
     private static void docker(CommandContext context) throws CommandException {
         context.args.global.complete(context.environment);
+        HostNode.check(context.args.first(), context);
         int status = context.environment.runDocker(context.args.positional);
         if (status != 0) {
             throw CommandException.silent(status);

@@ -150,8 +150,8 @@ final class SwarmCommands {
             String purpose) throws CommandException {
         String address = context.get("/nodes/", nodeId).obj("ManagerStatus").str("Addr");
         String token = context.get("/swarm").obj("JoinTokens").str(role);
-        context.print(purpose + ":\n\n    " + context.environment.program() + " join --token "
-                + token + " " + address + "\n\n");
+        context.print(purpose + ":\n\n    " + context.environment.hints().nodeProgram()
+                + " join --token " + token + " " + address + "\n\n");
     }
 
     /// Prints this node's warnings about the swarm.
@@ -195,7 +195,8 @@ final class SwarmCommands {
             throw CommandException.of("no unlock key is set");
         }
         context.print(alone ? key + "\n" : "To unlock a swarm manager after it restarts, run the "
-                + "`swarm unlock`\ncommand and provide the following key:\n\n    " + key
+                + context.environment.hints().spell("`swarm unlock`")
+                + "\ncommand and provide the following key:\n\n    " + key
                 + "\n\nRemember to store this key in a password manager, since without it you\n"
                 + "will not be able to restart the manager.\n");
     }

@@ -203,7 +203,7 @@ class JarInstallSoak {
         runAfter(HOST, """
             chmod 755 /root && chmod 644 swarm.jar && chmod 1777 /tmp
             refused setpriv --reuid nobody java -jar swarm.jar install
-            grep -F 'permission denied; run `sudo java -jar swarm.jar install`' refusal
+            grep 'permission denied; run `sudo [^ ]*java -jar swarm.jar install`' refusal
             refused java -jar swarm.jar --engine none install
             grep -Fx '    SWARM_ENGINE=none' refusal
             mkdir /tmp/jdk && mount --bind '%1$s' /tmp/jdk

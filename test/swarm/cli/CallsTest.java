@@ -18,7 +18,6 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.GlobalFlags;
 import swarm.cli.command.ValueParser;
-import swarm.cli.host.HostEnvironment;
 import swarm.core.api.Messages;
 import swarm.core.model.Problem;
 import swarm.json.Json;
@@ -242,14 +241,6 @@ class CallsTest {
         assertEquals(125, run("service", "create", "--mount", "/a:/b", "x"));
         assertTrue(world.err.toString().contains("invalid field '/a:/b' must be a key=value pair"),
                 world.err.toString());
-    }
-
-    @Test
-    void printedJoinCommandWorksWithThisJar() {
-        assertEquals("java -jar /opt/swarm.jar", HostEnvironment.program("/opt/swarm.jar"));
-        assertEquals("java -jar 'my files/it'\\''s.jar'",
-                HostEnvironment.program("my files/it's.jar"));
-        assertEquals("swarm", HostEnvironment.program("build/classes"));
     }
 
     @Test

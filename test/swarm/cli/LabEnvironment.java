@@ -22,6 +22,7 @@ import java.util.function.LongSupplier;
 import swarm.cli.command.Environment;
 import swarm.cli.command.GlobalFlags;
 import swarm.cli.host.HostEnvironment;
+import swarm.cli.host.Invocation;
 import swarm.http.HttpClient;
 
 /// Runs a command against a real daemon, in the JVM of the test. A JVM of its own would cost 0.15
@@ -98,8 +99,9 @@ public final class LabEnvironment implements InvocationHandler {
                 case "readHidden" -> new byte[0];
                 case "onInterrupt" -> null;
                 case "deferInterrupt" -> (BooleanSupplier) () -> false;
-                case "program" -> HostEnvironment.program(
-                        variables.getOrDefault(JAR_NAME, System.getProperty("swarm.jar")));
+                case "hints" -> Invocation.ofClassPath(
+                        variables.getOrDefault(JAR_NAME, System.getProperty("swarm.jar")))
+                        .forRoot(Map.of());
                 default -> method.isDefault() ? InvocationHandler.invokeDefault(proxy, method, args)
                         : method.invoke(host, args);
             };

@@ -23,6 +23,7 @@ import swarm.cli.command.Api;
 import swarm.cli.command.CommandException;
 import swarm.cli.command.Environment;
 import swarm.cli.command.GlobalFlags;
+import swarm.cli.command.Hints;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
@@ -59,6 +60,7 @@ final class ScriptedEnvironment implements Environment {
     /// Whether no daemon is running, so that `startDaemon` has to start one.
     boolean isDown;
     boolean isRoot = true;
+    boolean isInSocketsGroup;
     String input = "";
     /// The backups that commands have written: passphrase and content.
     final Map<String, String> files = new TreeMap<>();
@@ -331,8 +333,13 @@ final class ScriptedEnvironment implements Environment {
     }
 
     @Override
-    public String program() {
-        return "swarm";
+    public boolean mayWrite(String path) {
+        return isRoot || isInSocketsGroup;
+    }
+
+    @Override
+    public Hints hints() {
+        return new Hints("swarm", "sudo swarm", false);
     }
 
     private static String decoded(String target) {

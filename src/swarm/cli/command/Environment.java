@@ -42,8 +42,7 @@ public interface Environment extends Api {
     /// Prints a message without control characters, since it may quote what others wrote. Its
     /// commands get this program's name.
     default void printError(String text) {
-        write(true, Text.printable(Text.withProgram(text, program()))
-                .getBytes(StandardCharsets.UTF_8));
+        write(true, Text.printable(hints().spell(text)).getBytes(StandardCharsets.UTF_8));
     }
 
     /// Returns whether standard output is a terminal.
@@ -70,6 +69,9 @@ public interface Environment extends Api {
     Charset localeEncoding();
 
     boolean exists(String path);
+
+    /// Returns whether the user may write to a file, or connect to a socket.
+    boolean mayWrite(String path);
 
     byte[] file(String path) throws CommandException;
 
@@ -133,5 +135,9 @@ public interface Environment extends Api {
     boolean root();
 
     /// Returns the command that starts this program.
-    String program();
+    default String program() {
+        return hints().program();
+    }
+
+    Hints hints();
 }

@@ -24,6 +24,10 @@ public final class GlobalFlags {
             flag("hostname", STRING, "This node's name (SWARM_HOSTNAME)"));
     /// The values by the flags' names. Filled by the parser, then by `complete`.
     private final TreeMap<String, String> values = new TreeMap<>();
+    /// Whether `complete` has chosen the [HostNode] for a user who has no daemon.
+    private boolean fellBack;
+    /// Whether it has chosen the usual place of a user's daemon, although the host has a node.
+    private boolean besideHostNode;
 
     Flag find(String name, boolean letter) {
         return Flag.find(TABLE, name, letter);
@@ -41,7 +45,7 @@ public final class GlobalFlags {
     /// The flags as shown by `--help`, with the defaults of this user.
     public static List<Flag> table(Environment environment) {
         GlobalFlags usual = new GlobalFlags();
-        usual.defaults(environment);
+        usual.chooseDaemon(environment);
         List<Flag> shown = new ArrayList<>();
         for (Flag flag : TABLE) {
             String text = flag.text().replace("@" + flag.name(), usual.text(flag.name()));
@@ -64,10 +68,35 @@ public final class GlobalFlags {
                     + "not use ssh; run the command on that machine, or name a daemon here with "
                     + "--host");
         }
-        defaults(environment);
+        chooseDaemon(environment);
         for (String value : values.values()) {
             Text.intact(value);
         }
+    }
+
+    /// Sets the defaults. A user gets the host's node, unless an option, a state directory or a
+    /// socket shows that the user has a daemon.
+    private void chooseDaemon(Environment environment) {
+        boolean hasOption = !values.isEmpty();
+        boolean namesPlace = values.containsKey("host") || values.containsKey("data-dir");
+        defaults(environment);
+        if (environment.root() || namesPlace || !HostNode.exists(environment)) {
+            return;
+        }
+        besideHostNode = hasOption || environment.exists(text("data-dir"))
+                || environment.exists(text("host").substring("unix://".length()));
+        fellBack = !besideHostNode;
+        if (fellBack) {
+            values.put("host", HostNode.ADDRESS);
+        }
+    }
+
+    public boolean fellBack() {
+        return fellBack;
+    }
+
+    public boolean isBesideHostNode() {
+        return besideHostNode;
     }
 
     /// Sets the default directories. Root's daemon uses the directories of system

@@ -62,12 +62,6 @@ public final class Text {
         return printable(text).replace('\n', ' ').replace('\t', ' ');
     }
 
-    /// Returns advice for display. Its commands, in backticks, call this program `swarm`, because
-    /// a daemon does not know how its client was started.
-    public static String withProgram(String advice, String program) {
-        return advice.replace("`swarm ", "`" + program + " ");
-    }
-
     /// Like `line`, but keeps line breaks and tabs.
     public static String printable(String text) {
         char[] chars = text.toCharArray();

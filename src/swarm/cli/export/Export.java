@@ -70,9 +70,9 @@ public final class Export {
                 .forEach(refusal -> export.warnings.add("an import into swarm " + refusal));
         export.warnings.forEach(text -> environment.printError("Warning: " + text + "\n"));
         environment.write(piped, ("Exported " + counts(content) + ".\nNot in the file: registry "
-                + "logins (see `swarm import --with-registry-auth`), the specs for `service "
-                + "rollback`, and containers that are not tasks. Images and volumes stay on their "
-                + "hosts.\n").getBytes(StandardCharsets.UTF_8));
+                + "logins (see `" + environment.program() + " import --with-registry-auth`), "
+                + "the specs for `service rollback`, and containers that are not tasks. Images and "
+                + "volumes stay on their hosts.\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /// Returns the content of a sealed file if it is an export.

@@ -25,6 +25,8 @@ import javax.net.ssl.SSLException;
 import swarm.cli.command.CommandException;
 import swarm.cli.command.Environment;
 import swarm.cli.command.GlobalFlags;
+import swarm.cli.command.Hints;
+import swarm.cli.command.HostNode;
 import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
 import swarm.http.Headers;
@@ -127,10 +129,16 @@ public final class HostEnvironment implements Environment {
                     : ". Is it running with --api-addr?");
         }
         // The JDK reports EACCES as a BindException, also for a connect.
-        return failure.getCause() instanceof BindException
-                ? ": permission denied. Run as root or as a member of the socket's group."
-                : ". Is it running? Start it with '%1$s init' or '%1$s daemon'."
-                        .formatted(program())
+        if (failure.getCause() instanceof BindException) {
+            return ": permission denied. Run as root or as a member of the socket's group.";
+        }
+        if (global.text("host").equals(HostNode.ADDRESS) && exists(HostNode.ENABLED_UNIT)) {
+            return ". Is it running? Start it with `systemctl start swarm`; if that fails, see "
+                    + "`journalctl -u swarm`.";
+        }
+        return ". Is it running? Start it with '%1$s init' or '%1$s daemon'."
+                .formatted(hints().nodeProgram())
+                + (global.isBesideHostNode() ? " For this host's own node, use sudo." : "")
                 + (env("DOCKER_HOST").startsWith("tcp://")
                 ? " For a daemon at DOCKER_HOST, set SWARM_HOST=$DOCKER_HOST." : "");
     }
@@ -219,6 +227,11 @@ public final class HostEnvironment implements Environment {
     @Override
     public boolean exists(String path) {
         return new File(path).exists();
+    }
+
+    @Override
+    public boolean mayWrite(String path) {
+        return new File(path).canWrite();
     }
 
     @Override
@@ -316,7 +329,7 @@ public final class HostEnvironment implements Environment {
     @Override
     public int runInstaller(String verb) throws CommandException {
         requireLinux();
-        return Installer.run(verb, global, program());
+        return Installer.run(verb, global, hints());
     }
 
     @Override
@@ -362,17 +375,10 @@ public final class HostEnvironment implements Environment {
     }
 
     @Override
-    public String program() {
-        return System.getProperty("swarm.program",
-                program(System.getProperty("java.class.path", "")));
-    }
-
-    /// Returns the command that starts this program. With `java -jar` the class path is the jar,
-    /// even if an old `java` has started a newer one.
-    public static String program(String classPath) {
-        return !classPath.endsWith(".jar") ? "swarm" : "java -jar "
-                + (classPath.matches("[\\w@%+=:,./-]+") ? classPath
-                : "'" + classPath.replace("'", "'\\''") + "'");
+    public Hints hints() {
+        Invocation invocation = Invocation.ofThisProcess();
+        return root() ? invocation.forRoot(System.getenv())
+                : invocation.forUser(global.fellBack());
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import swarm.cli.command.CommandException;
 import swarm.cli.command.GlobalFlags;
+import swarm.cli.command.Hints;
 import swarm.io.disk.Directories;
 
 /// Unpacks the installer that the jar carries, and runs it with the streams of this process.
@@ -25,9 +26,8 @@ final class Installer {
     private Installer() {
     }
 
-    /// Runs `install` or `uninstall`, and returns the exit status. `program` is how the user has
-    /// started this one.
-    static int run(String verb, GlobalFlags global, String program) throws CommandException {
+    /// Runs `install` or `uninstall`, and returns the exit status.
+    static int run(String verb, GlobalFlags global, Hints hints) throws CommandException {
         if (global.remote()) {
             throw CommandException.of("cannot " + verb + " swarm at " + global.text("host")
                     + "; run the command on that machine");
@@ -40,7 +40,7 @@ final class Installer {
                 ProcessBuilder script = new ProcessBuilder("sh",
                         dir.resolve("src/install/install.sh").toString(), verb).inheritIO();
                 script.environment().put("JAR", jar.toString());
-                script.environment().put("PROGRAM", program);
+                script.environment().put("SUDO_PROGRAM", hints.sudoProgram());
                 addSettings(script.environment(), global);
                 return await(script.start(), dir);
             } finally {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import swarm.cli.command.GlobalFlags;
+import swarm.cli.command.HostNode;
 
 /// The systemd unit that runs this host's daemon, if swarm is installed.
 ///
@@ -47,7 +48,7 @@ final class SystemdUnit {
     /// host's daemon. The unit's daemon ignores them, now or after the next boot.
     static Optional<String> warningAbout(GlobalFlags global)
             throws IOException, InterruptedException {
-        if (!isBooted() || !global.text("host").equals("unix:///run/swarm.sock")) {
+        if (!isBooted() || !global.text("host").equals(HostNode.ADDRESS)) {
             return Optional.empty();
         }
         List<String> lines = new ArrayList<>();

@@ -84,7 +84,7 @@ public final class StatusCommand {
             try {
                 screen = text(context.args, read(context), rows);
             } catch (CommandException problem) {
-                String why = Text.withProgram(problem.getMessage(), environment.program());
+                String why = environment.hints().spell(problem.getMessage());
                 screen = (json ? Json.obj().with("Error", why).text() : Text.printable(why)) + "\n";
             }
             tookMs = environment.now().toEpochMilli() - start;
@@ -132,13 +132,13 @@ public final class StatusCommand {
                 throw CommandException.of("cannot show the status: " + whyNot(swarm));
             }
             return new SwarmState(info, ReportedProblems.ofInfo(info), List.of(), List.of(),
-                    context.environment.now(), context.environment.program());
+                    context.environment.now(), context.environment.hints());
         }
         boolean stale = Problem.Kind.NO_LEADER.isIn(problems);
         List<Json.Obj> nodes = context.list("/nodes" + (stale ? "?stale=1" : ""));
         List<ServiceSummary> items =
                 context.list(ServiceSummary.class, "/tasks?summary=1" + (stale ? "&stale=1" : ""));
         return new SwarmState(info, problems, nodes, items, context.environment.now(),
-                context.environment.program());
+                context.environment.hints());
     }
 }

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import swarm.cli.command.Text;
 import swarm.core.model.Problem;
 import swarm.core.model.Problem.Kind;
 import swarm.json.Json;
@@ -55,7 +54,8 @@ final class StatusProblems {
         }
         problems.sort(Comparator.comparing(Problem::advice).thenComparing(Causes::rank));
         return problems.stream().map(problem -> problem.withRemedy(
-                Text.withProgram(problem.remedy(), state.program()))).toList();
+                state.hints().spell(problem.remedy()))
+                .withCause(state.hints().spell(problem.cause()))).toList();
     }
 
     private List<Finding> findings() {

@@ -58,7 +58,7 @@ final class StatusScreen {
         String summary = count(state.nodes().size(), "node") + " (" + count(managers, "manager")
                 + "), " + count(state.services().size(), "service") + ", " + found + "\n";
         String listed = (state.info().obj("Swarm").str("PortForwarding").equals("proxy")
-                ? Text.withProgram(PROXY, state.program()) : "")
+                ? state.hints().spell(PROXY) : "")
                 + list(problems) + (state.isStale() ? STALE : "");
         int left = Math.max(TABLES_ROWS_MIN, rows - FRAME_ROWS - (int) listed.lines().count());
         int nodesMax = Math.max(left / 2, left - state.services().size());

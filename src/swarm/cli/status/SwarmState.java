@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import swarm.cli.command.Hints;
 import swarm.cli.command.ListFormatter;
 import swarm.core.model.Problem;
 import swarm.core.replies.ServiceSummary;
@@ -12,9 +13,9 @@ import swarm.json.Json;
 
 /// What `swarm status` shows: the daemon's replies to one poll. Nodes and services are sorted by
 /// name, with the managers before the other nodes. `problems` are those of the node that answers
-/// and of the managers. A worker has only those. `program` is how the user has started this one.
+/// and of the managers. A worker has only those.
 public record SwarmState(Json.Obj info, List<Problem> problems, List<Json.Obj> nodes,
-        List<ServiceSummary> services, Instant now, String program) {
+        List<ServiceSummary> services, Instant now, Hints hints) {
     private static final Comparator<Json.Obj> BY_ROLE =
             Comparator.comparing(node -> node.obj("ManagerStatus").isEmpty());
 

@@ -1,0 +1,44 @@
+package swarm.cli.command;
+
+import java.util.List;
+
+/// Spells the commands in advice so that this user can type them as they are printed. Advice has
+/// them in backticks and as root would type them, because a daemon does not know its client.
+///
+/// @param program     the command with which the user has started this program
+/// @param sudoProgram the command that starts it with sudo
+/// @param needsSudo   whether the user manages root's node, but not from a shell of root
+public record Hints(String program, String sudoProgram, boolean needsSudo) {
+    /// The commands that start or end a node. They act on the daemon of the user who runs them.
+    public static final List<String> NODE_COMMANDS =
+            List.of("init", "join", "restore", "leave", "daemon");
+    private static final List<String> INSTALL_COMMANDS =
+            List.of("install", "uninstall", "docker-socket");
+    private static final String ROOTS_PROGRAMS =
+            "dmesg|ip6?tables[a-z-]*|journalctl|kill|modprobe|ss|sysctl|systemctl|timedatectl";
+
+    /// Returns the advice with this user's commands.
+    public String spell(String advice) {
+        return (needsSudo ? withSudo(advice) : advice).replace("`swarm ", "`" + program + " ");
+    }
+
+    /// Returns the command that starts this program for one of the `NODE_COMMANDS`.
+    public String nodeProgram() {
+        return needsSudo ? sudoProgram : program;
+    }
+
+    /// `docker` gets sudo only if this program has it, so that both use the same logins.
+    private String withSudo(String advice) {
+        String programs = ROOTS_PROGRAMS + (program.equals(sudoProgram) ? "|docker" : "");
+        String commands =
+                String.join("|", NODE_COMMANDS) + "|" + String.join("|", INSTALL_COMMANDS);
+        return advice.replaceAll("`(?=(" + programs + ")[ `])", "`sudo ")
+                .replaceAll("`(?=swarm (" + commands + ")[ `])", "`sudo ")
+                .replace("`sudo swarm ", "`" + sudoProgram + " ");
+    }
+
+    /// Returns a word as a shell needs it.
+    public static String quoted(String word) {
+        return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}
