@@ -95,7 +95,7 @@ assemble() {
     cat "$JAR" > "$tree/lib/swarm/swarm.jar"
     # New caches for the installed jar need its date.
     ! has_this_jar || touch -r "$lib/swarm.jar" "$tree/lib/swarm/swarm.jar"
-    for script in await-clients.sh docker-socket.sh stop-tasks.sh; do
+    for script in await-clients.sh await-mount.sh docker-socket.sh stop-tasks.sh; do
         cat "$here/$script" > "$tree/lib/swarm/$script"
     done
     add_launcher
@@ -182,6 +182,8 @@ copy_files() {
     [ -n "$changed" ] || echo "All files are already in place."
 }
 
+remove_if_empty() { rmdir "$@" 2>/dev/null || true; }
+
 remove_files() {
     for name in $units; do
         rm -f "$DESTDIR$UNITDIR/$name" "$DESTDIR$UNITDIR/$name.new"
@@ -194,4 +196,9 @@ remove_files() {
         rm -f "$DESTDIR$PREFIX/share/$name" "$DESTDIR$PREFIX/share/$name.new"
     done
     rm -rf "$DESTDIR$PREFIX/lib/swarm" "$DESTDIR$PREFIX/lib/swarm.new"
+    for name in $completions; do
+        remove_if_empty "$DESTDIR$PREFIX/share/${name%/*}" "$DESTDIR$PREFIX/share/${name%%/*}"
+    done
+    remove_if_empty "$DESTDIR$PREFIX"/share/man/man[157] "$DESTDIR$PREFIX/lib/systemd/system" \
+        "$DESTDIR$PREFIX/lib/systemd"
 }

@@ -8,7 +8,8 @@
 #
 # The first two find this host's installation themselves. The others take PREFIX, UNITDIR and
 # DESTDIR. To install, it also needs JAR, JAVA and DAEMON_FLAGS, the flags of the daemon's JVM.
-# files.sh has the work on files, and node.sh that on the daemon which already runs.
+# files.sh has the work on files, host.sh that outside PREFIX, and node.sh that on the daemon which
+# already runs.
 set -eu
 umask 022
 
@@ -16,6 +17,8 @@ verb=$1
 here=$(dirname "$0")
 # shellcheck source=src/install/files.sh
 . "$here/files.sh"
+# shellcheck source=src/install/host.sh
+. "$here/host.sh"
 # shellcheck source=src/install/node.sh
 . "$here/node.sh"
 
@@ -65,8 +68,7 @@ choose_installation() {
     ! is_other_installation || fail "this command belongs to ${JAR%/lib/swarm/swarm.jar}, which" \
         "systemd does not start; run \`${sudo}make $action PREFIX=${JAR%/lib/swarm/swarm.jar}\` in a clone"
     UNITDIR=$PREFIX/lib/systemd/system
-    # If both files exist, the one that systemd uses is the administrator's copy.
-    [ -z "$unit_prefix" ] || [ -e "$UNITDIR/swarm.service" ] || UNITDIR=${unit%/*}
+    follow_unit
 }
 
 install_and_start() {
@@ -82,11 +84,13 @@ install_and_start() {
         # Before the slow part, which the user can interrupt without harm.
         { is_current && has_this_jar && has_this_java; } || warn_of_restart
     fi
+    avoid_late_mount
     copy_files
     if has_systemd; then start_unit; else name_command; fi
 }
 
 start_unit() {
+    exempt_from_needrestart
     systemctl daemon-reload
     systemctl --quiet enable swarm.service
     if is_current; then
@@ -125,21 +129,38 @@ name_next_step() {
     fi
 }
 
+# Copies the files for `make install`, and starts nothing.
+copy_to_this_host() {
+    find_unit
+    [ "$UNITDIR" != "$PREFIX/lib/systemd/system" ] || follow_unit
+    avoid_late_mount
+    copy_files
+    name_next_step
+    find_unit
+    [ "$unit_prefix" != "$PREFIX" ] || exempt_from_needrestart
+}
+
+# Whether this is the installation of the host's node. make also installs elsewhere.
+is_hosts_installation() { [ "$verb" = uninstall ] || [ "$unit_prefix" = "$PREFIX" ]; }
+
 # Stops the daemon that systemd runs from this installation, and removes the files.
 stop_and_remove() {
     find_unit
+    follow_unit
     state=$(unit_setting SWARM_DATA_DIR)
+    ! is_hosts_installation || [ ! -e "$state/node.json" ] || warn_of_membership
     if [ "$unit_prefix" = "$PREFIX" ]; then
         [ ! -e /etc/systemd/system/swarm.socket ] || sh "$here/docker-socket.sh" off
         systemctl --quiet disable --now swarm.service
         systemctl --quiet stop swarm-tasks.service
     fi
     remove_files
+    ! is_hosts_installation || remove_traces "$state"
     [ "$unit_prefix" != "$PREFIX" ] || systemctl daemon-reload
     echo "Removed swarm from $PREFIX. No state directory and no container was removed."
     [ "$unit_prefix" != "$PREFIX" ] || [ ! -e "$state/node.json" ] \
         || echo "This host is still a node of its swarm: its tasks keep running, and $state has" \
-            "its state. To end both, install swarm again, and run \`$(program) leave --force\` first."
+            "its state. It returns to the swarm when you install again."
     name_remaining_daemons
 }
 
@@ -155,8 +176,7 @@ uninstall)
     stop_and_remove
     ;;
 copy)
-    copy_files
-    [ -n "$DESTDIR" ] || name_next_step
+    if [ -n "$DESTDIR" ]; then copy_files; else copy_to_this_host; fi
     ;;
 remove)
     if [ -n "$DESTDIR" ]; then remove_files; else stop_and_remove; fi

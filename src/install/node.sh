@@ -166,7 +166,17 @@ warn_of_restart() {
                 "until it is back."
     )
     [ -n "$warnings" ] || return 0
-    echo "$warnings" >&2
+    warn_and_pause "$warnings"
+}
+
+warn_of_membership() {
+    warn_and_pause "Warning: this host is still a node of its swarm, and its tasks will keep" \
+        "running. To end them, run \`$(program) leave --force\` before the removal; if" \
+        "it is one of several managers, demote it first."
+}
+
+warn_and_pause() {
+    echo "$*" >&2
     [ -t 2 ] || return 0
     echo "Press Ctrl-C within $warning_s seconds to change nothing." >&2
     sleep $warning_s

@@ -63,7 +63,7 @@ record DebianHost(TestNetwork net, int number, Path dir) {
     /// every host, and the image `busybox`.
     void installPackages() throws IOException {
         startWithClone("swarm.jar");
-        sh(readme("On every host").lines().findFirst().orElseThrow());
+        sh(readme("On every host").replaceAll("(?m)^(?!apt-get ).*", ""));
         sh(IMAGE);
     }
 

@@ -71,11 +71,19 @@ class InstallSlow {
             echo JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 >> /etc/default/swarm
             """ + DOCKER + """
             swarm docker-socket on
+            hostname renamed
             docker swarm init --advertise-addr 127.0.0.1
-            docker node ls
+            [ "$(docker node ls --format {{.Hostname}})" = renamed ]
+            : 'clients find a member by the name that it has in the swarm'
+            hostname later
+            [ "$(docker info --format {{.Name}})" = renamed ]
             swarm docker-socket off
             [ "$(docker info --format '{{.Swarm.LocalNodeState}}')" = inactive ]
             swarm node ls
+            [ -d /var/lib/swarm-secrets ]
+            SUDO_USER=ann swarm uninstall > /removed 2>&1
+            head -n 1 /removed | grep '^Warning: .*`sudo swarm leave --force`'
+            [ ! -e /var/lib/swarm-secrets ]
             """);
     }
 

@@ -75,6 +75,68 @@ class JarInstallSoak {
     }
 
     @Test
+    void memberKeepsItsEngineAndNameThroughInitAndInstall() throws IOException {
+        runAfter(HOST, """
+            swarm='java -jar swarm.jar'
+            flags='--advertise-addr 127.0.0.1 --pin-volumes --cert-expiry 48h --max-snapshots 0
+                    --default-addr-pool 10.9.0.0/16 --default-addr-pool-mask-length 25
+                    --dispatcher-heartbeat 5s --data-path-port 4789 --availability active'
+            $swarm init $flags --engine process --hostname one
+            $swarm daemon --stop
+            $swarm init $flags --autolock 2> warned
+            [ "$(grep -o -e '--[a-z-]*' warned)" = --autolock ]
+            timeout 60 $swarm service create --name first x sleep 1d
+            $swarm install
+            timeout 60 swarm service create --name second x sleep 1d
+            [ "$(swarm node ls --format {{.Hostname}})" = one ]
+            """);
+    }
+
+    /// The variable is set after the installation. At first only /etc/fstab knows the disk, and
+    /// after the boot only the record of the last start.
+    @Test
+    void unitWaitsForTheDiskOfItsState() throws IOException {
+        String lateDisk = """
+            set -eux
+            if systemctl restart swarm; then exit 1; fi
+            [ -z "$(ls /data)" ]
+            swarm status 2>&1 | grep -F 'Start it with `systemctl start swarm`'
+            mount --bind /disk /data
+            timeout 60 sh -c 'until systemctl --quiet is-active swarm; do sleep 0.2; done'
+            """;
+        runAfter(HOST + INSTALLED, """
+            mkdir /data /disk
+            echo '/disk /data none bind,noauto' > /etc/fstab
+            echo SWARM_DATA_DIR=/data/swarm >> /etc/default/swarm
+            """ + lateDisk + """
+            swarm init --advertise-addr 127.0.0.1
+            rm /etc/fstab
+            """, lateDisk + """
+            swarm node ls
+            : 'the disk is retired'
+            systemctl stop swarm
+            umount /data && mv /disk/swarm /data
+            systemctl start swarm
+            swarm node ls
+            """);
+    }
+
+    @Test
+    void upgradeMovesTheUnitsOutOfASeparateUsrLocal() throws IOException {
+        runAfter(HOST + INSTALLED, """
+            cp -a /usr/local . && mount -t tmpfs local /usr/local && cp -a local /usr
+            java -jar newer.jar install
+            [ -z "$(find /usr/local -name '*.service')" ]
+            cd /etc/systemd/system
+            [ "$(readlink multi-user.target.wants/swarm.service)" = "$PWD/swarm.service" ]
+            make -C '%1$s' install
+            [ -z "$(find /usr/local -name '*.service')" ]
+            make -C '%1$s' uninstall
+            [ -z "$(find /etc/systemd /usr/local -name '*swarm*')" ]
+            """.formatted(InstallSlow.ROOT));
+    }
+
+    @Test
     void otherInstallationsAndUsersAreLeftAlone() throws IOException {
         runAfter(HOST, """
             chmod 755 /root && chmod 644 swarm.jar && chmod 1777 /tmp

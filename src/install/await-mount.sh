@@ -1,0 +1,54 @@
+#!/bin/sh
+# await-mount.sh: for swarm.service. Fails while the disk of the state directory is not mounted, and
+# systemd tries again. The daemon would begin a new state below the mount point. `RequiresMountsFor`
+# cannot follow a variable, and gives up on a disk that is very late.
+state=$(readlink -m "${SWARM_DATA_DIR:-/var/lib/swarm}")
+# Has the mount point of the last start. ZFS and scripts mount disks that systemd does not know.
+record=/var/lib/swarm-mount
+# The longest delay of a boot, and the interval of the message in the journal.
+patience_s=10
+
+is_mounted() { findmnt --mountpoint "$1" >/dev/null; }
+
+was_mounted() { grep -qsxF "$1" $record; }
+
+is_configured() {
+    findmnt --fstab --mountpoint "$1" >/dev/null 2>&1 \
+        || [ -s "/etc/systemd/system/$(systemd-escape --path --suffix=mount "$1")" ]
+}
+
+# Whether the state needs a disk at $1. A membership that is there without the disk is either an old
+# copy, or was moved there when the disk was retired.
+is_needed() {
+    if [ -e "$state/node.json" ]; then
+        was_mounted "$1" && is_configured "$1"
+    else
+        was_mounted "$1" || is_configured "$1"
+    fi
+}
+
+# Sets `mount` to the state's mount point, which is empty for the root. Fails if its disk is missing.
+find_mount() {
+    mount=$state
+    while [ -n "$mount" ] && ! is_mounted "$mount"; do
+        ! is_needed "$mount" || return 1
+        mount=${mount%/*}
+    done
+}
+
+command -v findmnt >/dev/null || exit 0
+until find_mount; do
+    if [ $((patience_s -= 1)) -lt 0 ]; then
+        echo "cannot start the daemon: $mount is not mounted, and has the state directory $state;" \
+            "mount it. If that disk is gone for good, remove its line in /etc/fstab or its mount" \
+            "unit, and $record" >&2
+        exit 1
+    fi
+    sleep 1
+done
+# The daemon must also start if the record's disk is full.
+if [ -z "$mount" ]; then
+    rm -f $record
+elif ! was_mounted "$mount"; then
+    printf '%s\n' "$mount" > $record && sync $record
+fi || true
