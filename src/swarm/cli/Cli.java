@@ -6,6 +6,7 @@ import static swarm.cli.command.ValueType.SWITCH;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import swarm.Program;
 import swarm.cli.command.Args;
@@ -56,6 +57,9 @@ public final class Cli {
             group("swarm", "Manage the swarm (the word \"swarm\" may be omitted)",
                     () -> SwarmCommands.COMMANDS),
             new Command("version", "", "Show the version", Cli::version));
+    /// The commands with which the help begins, in the order in which a new user needs them.
+    private static final List<String> COMMON =
+            List.of("init", "join", "join-token", "node", "service", "stack", "status");
 
     /// Runs the command that the second word names. A group's table is loaded only when needed.
     private interface Group extends Command.Action {
@@ -110,7 +114,7 @@ public final class Cli {
         if (args.isSet("version")) {
             version(context);
         } else if (asksHelp || args.positional.isEmpty() || args.first().isEmpty()) {
-            context.print(Help.of(PROGRAM, topLevel(),
+            context.print(Help.of(PROGRAM, sections(),
                     Flag.concat(PROGRAM.flags(), GlobalFlags.table(environment))));
         } else if (args.first().equals("help")) {
             args.positional.removeFirst();
@@ -137,7 +141,8 @@ public final class Cli {
         List<Command> commands = commands(group);
         String typed = words.isEmpty() ? "--help" : words.getFirst();
         if (typed.equals("--help")) {
-            environment.print(Help.of(find(COMMANDS, "swarm", group), commands, List.of()));
+            environment.print(Help.of(find(COMMANDS, "swarm", group),
+                    List.of(new Help.Section("Commands", commands)), List.of()));
             return;
         }
         String name = typed.equals("list") ? "ls" : typed.equals("remove") ? "rm" : typed;
@@ -197,6 +202,20 @@ public final class Cli {
 
     static List<Command> topLevel() {
         return Stream.concat(COMMANDS.stream(), SwarmCommands.COMMANDS.stream()).toList();
+    }
+
+    /// Returns the first words under Docker's headings. Management commands have subcommands.
+    private static List<Help.Section> sections() {
+        TreeMap<String, Command> rest = new TreeMap<>();
+        topLevel().forEach(command -> rest.put(command.name(), command));
+        List<Command> common = new ArrayList<>();
+        COMMON.forEach(name -> common.add(rest.remove(name)));
+        List<Command> groups = rest.values().stream()
+                .filter(command -> command.arguments().equals("COMMAND")).toList();
+        groups.forEach(group -> rest.remove(group.name()));
+        return List.of(new Help.Section("Common Commands", common),
+                new Help.Section("Management Commands", groups),
+                new Help.Section("Commands", List.copyOf(rest.values())));
     }
 
     /// Returns the command lines that a user may have meant at `path`, whose own commands are

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import swarm.cli.command.Command;
 import swarm.cli.command.Environment;
 import swarm.cli.command.SpecPatch;
 import swarm.json.Json;
@@ -101,5 +102,16 @@ class CommandsTest {
                 Json.obj().with("Error", "Cannot connect to the Docker daemon at unix:///d.")));
         assertEquals(0, run("init"));
         assertTrue(world.err.toString().contains("--engine process"), world.err::toString);
+    }
+
+    @Test
+    void helpBeginsWithTheCommonCommandsAndHasEachCommandOnce() {
+        assertEquals(0, run("--help"));
+        List<String> listed = world.out.toString().lines().filter(line -> line.matches("  [a-z].*"))
+                .map(line -> line.strip().split(" ")[0]).toList();
+        assertEquals(List.of("init", "join", "join-token", "node", "service", "stack", "status"),
+                listed.subList(0, 7));
+        assertEquals(Cli.topLevel().stream().map(Command::name).sorted().toList(),
+                listed.stream().sorted().toList());
     }
 }

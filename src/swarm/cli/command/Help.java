@@ -8,15 +8,22 @@ public final class Help {
     private static final int WIDTH = 80;
     private static final int COMMANDS_COLUMN = 16;
 
+    /// Commands under one heading.
+    public record Section(String title, List<Command> commands) { }
+
     private Help() {
     }
 
-    /// Returns the help for one command, or for a group with these `commands`.
-    public static String of(Command command, List<Command> commands, List<Flag> flags) {
+    /// Returns the help for one command, or for a group with the commands in `sections`.
+    public static String of(Command command, List<Section> sections, List<Flag> flags) {
         StringBuilder out = new StringBuilder(command.usage());
         out.append('\n').append(command.purpose()).append('\n');
-        out.append(commands.isEmpty() ? "" : "\nCommands:\n");
-        commands.forEach(each -> row(out, "  " + each.name(), COMMANDS_COLUMN, each.purpose()));
+        for (Section section : sections) {
+            out.append('\n').append(section.title()).append(":\n");
+            for (Command each : section.commands()) {
+                row(out, "  " + each.name(), COMMANDS_COLUMN, each.purpose());
+            }
+        }
         int column = 0;
         for (Flag flag : flags) {
             column = Math.max(column, flag.usage().length() + 3);
