@@ -10,17 +10,21 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import swarm.core.agent.AgentInput;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.manager.ManagerInput;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
-import swarm.io.transport.AgentLinks;
+import swarm.io.transport.ManagerLink;
 import swarm.io.wire.Dialer;
+import swarm.io.wire.FrameChannel;
 import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.io.wire.TestLinks;
@@ -51,6 +55,35 @@ class AgentLinkTest {
                 agent.next());
         manager.agentLinks.send(new AgentId(W1.node(), "copy"),
                 new AgentMessage.HeartbeatAck("s", 1_000, 0));
+    }
+
+    /// A link that fails with this cause.
+    private record BrokenLink(String cause, String remoteAddress) implements FrameChannel {
+        @Override public byte[] receive() throws IOException {
+            throw new IOException(cause);
+        }
+
+        @Override public void send(byte[] frame) throws IOException {
+            throw new IOException(cause);
+        }
+
+        @Override public void goodbye() { }
+
+        @Override public void close() { }
+    }
+
+    @Test
+    void failuresThatAlternateAreReportedOnceEach() throws IOException {
+        Iterator<String> causes = List.of("timeout", "no route", "timeout", "refused").iterator();
+        List<String> reported = new CopyOnWriteArrayList<>();
+        try (ManagerLink link = new ManagerLink(new ManagerLink.Context("boot",
+                () -> List.of("m1", "m1", "m1", "m1"), Assertions::fail,
+                addr -> Optional.of(new BrokenLink(causes.next(), addr)), _ -> { },
+                failure -> reported.add(failure.getMessage())))) {
+            link.redial(Optional.empty());
+            Lab.await("the last failure", () -> reported.contains("refused"));
+        }
+        assertEquals(List.of("timeout", "no route", "refused"), reported);
     }
 
     @Test

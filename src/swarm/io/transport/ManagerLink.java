@@ -20,6 +20,7 @@ import swarm.io.wire.FrameChannel;
 import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.json.JsonException;
+import swarm.runtime.Cache;
 import swarm.runtime.Time;
 
 /// The agent's end of its links to managers. Each dial has a thread of its own, which then reads
@@ -31,6 +32,9 @@ import swarm.runtime.Time;
 /// in the order of the links: no message of a link comes before its LinkUp, and none after
 /// the LinkUp of a newer link. The policy has a lock of its own, under which nothing waits.
 public final class ManagerLink implements AutoCloseable {
+    /// A dead host fails in several ways by turns, such as a timeout and a missing route.
+    private static final int REPORTED_MAX = 8;
+
     private final Context context;
     private final LinkPool standbyLinks;
 
@@ -42,6 +46,8 @@ public final class ManagerLink implements AutoCloseable {
     private volatile Optional<ActiveLink> newest = Optional.empty();
     /// Why the last dial has failed, for each address that was not reached since.
     private final Map<String, String> failures = new ConcurrentHashMap<>();
+    /// The last failures that were reported for those addresses, without their digits.
+    private final Map<String, Cache<String, Boolean>> reported = new ConcurrentHashMap<>();
     /// Set by `close` under the lock: no link is opened after it.
     private volatile boolean closed;
 
@@ -171,6 +177,7 @@ public final class ManagerLink implements AutoCloseable {
             link.send(context.boot().getBytes(StandardCharsets.US_ASCII));
             tell(policy::onOpened);
             failures.remove(addr);
+            reported.remove(addr);
             return Optional.of(new OpenLink(addr, link));
         } catch (IOException e) {
             if (e instanceof InterruptedIOException) {
@@ -182,11 +189,17 @@ public final class ManagerLink implements AutoCloseable {
     }
 
     /// Reports a failure once, and not again at each retry while a manager is unavailable. A
-    /// message that differs only in its numbers, such as the time of day, is the same failure.
+    /// message that differs only in its numbers, such as the time of day, is the same failure. A
+    /// dial that was cancelled is not reported.
     private void failed(String addr, IOException e) {
         String failure = String.valueOf(e.getMessage());
-        String before = Optional.ofNullable(failures.put(addr, failure)).orElse("");
-        if (!before.replaceAll("\\d", "").equals(failure.replaceAll("\\d", "")) && !closed) {
+        failures.put(addr, failure);
+        String kind = failure.replaceAll("\\d", "");
+        Cache<String, Boolean> known =
+                reported.computeIfAbsent(addr, _ -> new Cache<>(REPORTED_MAX));
+        boolean cancelled = closed || Thread.currentThread().isInterrupted();
+        if (!cancelled && known.find(kind).isEmpty()) {
+            known.put(kind, true);
             context.onError().accept(e);
         }
     }
