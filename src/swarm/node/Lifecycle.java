@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import swarm.ca.UnlockKey;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Messages;
@@ -394,10 +395,10 @@ public final class Lifecycle implements AutoCloseable {
         Optional<String> shortage = new MemoryShortage(host.files()).reason();
         if (shortage.isPresent()) {
             state = new Suspended(self, Suspended.Cause.MEMORY, shortage.get());
-            host.log().info(shortage.get());
+            host.log().warn(shortage.get());
         } else if (host.files().lock().locked()) {
             state = new Suspended(self, Suspended.Cause.LOCKED, Messages.LOCKED);
-            host.log().info("this manager is locked: running containers continue; run "
+            host.log().warn("this manager is locked: running containers continue; run "
                     + "`swarm unlock` to start the manager");
         } else {
             startAt(self, before);
@@ -455,10 +456,11 @@ public final class Lifecycle implements AutoCloseable {
     /// and that waits for the thread which reports the removal.
     private SwarmNode create(NodeState self) throws IOException {
         leftovers.spare(self);
-        return new SwarmNode(host, self, gone -> Thread.ofVirtual().name("removed").start(() -> {
+        Consumer<SwarmNode> removed = gone -> Thread.ofVirtual().name("removed").start(() -> {
             onRemoved(gone);
             leftovers.remove();
-        }));
+        });
+        return new SwarmNode(host, self, isChanging(), removed);
     }
 
     private void start(SwarmNode node) throws IOException {

@@ -1,6 +1,7 @@
 package swarm.node;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -9,6 +10,7 @@ import java.util.stream.Stream;
 import swarm.core.agent.Agent;
 import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentInput;
+import swarm.core.agent.AgentLog;
 import swarm.core.agent.SavedTasks;
 import swarm.core.model.Ids;
 import swarm.core.model.NetworkEndpoint;
@@ -60,10 +62,12 @@ public final class SwarmNode implements AutoCloseable {
     private final AgentLoop agent;
 
     /// Creates the parts from the state directory; [#start] starts them. `removed` is called after
-    /// the node was removed from the swarm, on a thread that `close()` joins.
+    /// the node was removed from the swarm, on a thread that `close()` joins. The node `isNew` if a
+    /// command such as `init` or `join` starts it.
     ///
     /// @throws IOException with a one-sentence message if the state cannot be read or is damaged
-    SwarmNode(NodeContext host, NodeState state, Consumer<SwarmNode> removed) throws IOException {
+    SwarmNode(NodeContext host, NodeState state, boolean isNew, Consumer<SwarmNode> removed)
+            throws IOException {
         this.host = host.withFixedName();
         self = new LocalNode(this.host, state, current::status, new LocalNode.Callbacks(
                 problem -> mailbox.put(new AgentInput.ProblemChanged(problem)), this::onRival,
@@ -82,7 +86,7 @@ public final class SwarmNode implements AutoCloseable {
                 new LocalManager.Context(streams.logs(), traffic.relay, router::preconnect),
                 new RoleLoop.Callbacks(this::inSession, this::epochChanged,
                         () -> removed.accept(this)));
-        agent = agent(state);
+        agent = agent(state, isNew);
         copyProblem = copies.find();
     }
 
@@ -160,6 +164,20 @@ public final class SwarmNode implements AutoCloseable {
                 self.credentials.rootExpiry(Time.wall()).map(Problem.Kind.ROOT_EXPIRY::of).stream(),
                 agent.current().stream().flatMap(this::withFailedDials))
                 .flatMap(some -> some).toList();
+    }
+
+    /// Returns [#problems] and that of a manager without a leader. It leaves out the ordinary waits
+    /// of a start, and an election that is over before the agent counts as cut off.
+    public List<Problem> problemsToLog() {
+        boolean awaitsEngine = agent.awaitsEngine();
+        boolean awaitsSession = agent.awaitsFirstSession();
+        List<Problem> all = new ArrayList<>(problems());
+        all.removeIf(problem -> awaitsEngine && problem.is(Problem.Kind.ENGINE));
+        all.removeIf(problem -> awaitsSession && problem.is(Problem.Kind.NO_MANAGER));
+        if (isCutOff() && !awaitsSession) {
+            manager().flatMap(LocalManager::quorumProblem).ifPresent(all::add);
+        }
+        return all;
     }
 
     /// Returns the problem of a lost address. A worker that reaches a manager has none: the other
@@ -291,9 +309,9 @@ public final class SwarmNode implements AutoCloseable {
         mailbox.put(new AgentInput.CertificateChanged(self.credentials.tlsInfo()));
     }
 
-    private AgentLoop agent(NodeState state) throws IOException {
+    private AgentLoop agent(NodeState state, boolean isNew) throws IOException {
         if (self.credentials.outOfDate()) {
-            host.log().info("the certificate of this node is out of date, or the clock is wrong; "
+            host.log().warn("the certificate of this node is out of date, or the clock is wrong; "
                     + "requesting a new certificate");
         }
         AgentConfig config = new AgentConfig(state.node(), state.cluster(),
@@ -302,7 +320,7 @@ public final class SwarmNode implements AutoCloseable {
         Agent machine = new Agent(config, restored(host.files()), traffic.restoreNumbers(),
                 host.random(), Time.now());
         return new AgentLoop(machine, mailbox, self, new AgentLoop.Context(link, traffic,
-                router::ask, roles::onRoleAndManagers, roles::checkNow));
+                router::ask, roles::onRoleAndManagers, roles::checkNow), new AgentLog(isNew));
     }
 
     /// Passes a manager's messages to the agent, except those about streams and certificates.

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -12,8 +13,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import swarm.json.Json;
-import swarm.json.JsonView;
-import swarm.json.RecordCodec;
 
 /// The daemon's log, with one line for each event: `time event key=value …`. The core returns event
 /// records and never prints; the simulator's timeline consists of the same records.
@@ -26,6 +25,8 @@ public final class EventLog implements AutoCloseable {
     private static final long QUIET_MS = 1_000;
 
     private final PrintStream out;
+    /// Whether each line begins with its priority.
+    private final boolean toJournal;
     private final Consumer<Throwable> onFailure;
     private final LongAdder missed = new LongAdder();
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
@@ -36,44 +37,96 @@ public final class EventLog implements AutoCloseable {
     /// its lines that were suppressed.
     private record Quiet(long until, long unsaid) { }
 
-    /// The sentences of `warnRateLimited`. Guarded by this.
+    /// The sentences of `logRateLimited`. Guarded by this.
     private final Map<String, Quiet> quiet = new TreeMap<>();
+
+    /// Guarded by this.
+    private final LogLimiter limiter = new LogLimiter();
+    /// The first line, until another one follows it. Guarded by this.
+    private Optional<String> heading = Optional.empty();
+
+    /// Creates a log without priorities.
+    public EventLog(PrintStream out, Consumer<Throwable> onFailure) {
+        this(out, false, onFailure);
+    }
 
     /// `onFailure` is called first with the cause of each warning. Every failure that a thread
     /// survives is reported here, so this is where a process can notice a fatal one.
-    public EventLog(PrintStream out, Consumer<Throwable> onFailure) {
+    public EventLog(PrintStream out, boolean toJournal, Consumer<Throwable> onFailure) {
         this.out = out;
+        this.toJournal = toJournal;
         this.onFailure = onFailure;
     }
 
-    /// Logs an event of a state machine.
-    public void event(Record event) {
-        event(event, UnaryOperator.identity());
+    /// Sets the first line. It is written with the second, so that a daemon which refuses to start
+    /// prints only its reason.
+    public synchronized void beginWith(Record event) {
+        heading = Optional.of(format(Journal.Priority.INFO, LogLine.info(event).text()));
     }
 
-    /// Logs an event whose fields are first made `readable`.
-    public void event(Record event, UnaryOperator<Json> readable) {
-        StringBuilder line = new StringBuilder(event.getClass().getSimpleName());
-        if (readable.apply(RecordCodec.toJson(event, JsonView.LOG)) instanceof Json.Obj fields) {
-            for (Map.Entry<String, Json> field : fields.members().entrySet()) {
-                line.append(' ').append(field.getKey()).append('=').append(field.getValue().text());
-            }
+    /// Logs an event, or counts it if it is part of a flood.
+    public void event(LogLine line) {
+        event(line, UnaryOperator.identity());
+    }
+
+    /// The same for an event whose fields are first made `readable`.
+    public synchronized void event(LogLine line, UnaryOperator<Json> readable) {
+        if (limiter.admit(line, Time.now(), Time.wall())) {
+            log(Journal.Priority.warningIf(line.warning()), line.text(readable));
         }
-        info(line.toString());
+    }
+
+    /// Logs the counts of floods that are due at this monotonic time.
+    public synchronized void logCounts(long now) {
+        for (LogLimiter.Count count : limiter.takeCounts(now)) {
+            log(Journal.Priority.warningIf(count.warning()), count.text());
+        }
     }
 
     /// Logs a sentence.
     public void info(String sentence) {
-        String line = Time.wall() + " " + sentence;
+        log(Journal.Priority.INFO, oneLine(sentence));
+    }
+
+    /// Logs a sentence about an incident.
+    public void warn(String sentence) {
+        log(Journal.Priority.WARNING, oneLine(sentence));
+    }
+
+    /// Logs an incident and its cause.
+    public void warn(String sentence, Throwable reason) {
+        log(Journal.Priority.WARNING, sentence, reason);
+    }
+
+    /// Logs a sentence and its cause. An unchecked exception is a bug, so it is always an error,
+    /// and its stack trace follows.
+    public void log(Journal.Priority priority, String sentence, Throwable reason) {
+        onFailure.accept(reason);
+        String cause = reason.getMessage() == null ? reason.toString() : reason.getMessage();
+        String text = oneLine(sentence + ": " + cause);
+        boolean bug = reason instanceof RuntimeException || reason instanceof Error;
+        if (bug) {
+            log(Journal.Priority.ERROR, text + stackTrace(reason));
+        } else {
+            log(priority, text);
+        }
+    }
+
+    private synchronized void log(Journal.Priority priority, String text) {
+        heading.ifPresent(first -> writer.execute(() -> write(first)));
+        heading = Optional.empty();
+        String line = format(priority, text);
         writer.execute(() -> write(line));
     }
 
-    /// Logs a sentence and its cause. An unchecked exception is a bug, so its stack trace follows.
-    public void warn(String sentence, Throwable reason) {
-        onFailure.accept(reason);
-        String cause = reason.getMessage() == null ? reason.toString() : reason.getMessage();
-        boolean bug = reason instanceof RuntimeException || reason instanceof Error;
-        info(sentence + ": " + cause + (bug ? stackTrace(reason) : ""));
+    private String format(Journal.Priority priority, String text) {
+        String line = Time.wall() + " " + text;
+        return toJournal ? priority.mark(line) : line;
+    }
+
+    /// A sentence can quote a name or a peer, which must not begin a line of its own.
+    private static String oneLine(String sentence) {
+        return sentence.replaceAll("\\R|\\p{Cntrl}", " ");
     }
 
     /// Returns further lines for an event. Each begins with a tab.
@@ -83,31 +136,39 @@ public final class EventLog implements AutoCloseable {
         return ("\n" + trace.toString().strip()).replace("\n", "\n\t");
     }
 
-    /// Like `warn`, for events that outsiders can trigger. Logs a sentence, which must be one of a
-    /// few, at most once per second; its next line has the number of suppressed ones.
-    public synchronized void warnRateLimited(String sentence, Throwable reason) {
-        Quiet last = quiet.getOrDefault(sentence, new Quiet(Long.MIN_VALUE, 0));
+    /// Like `warn`, with the limit of [#logRateLimited].
+    public void warnRateLimited(String sentence, Throwable reason) {
+        logRateLimited(Journal.Priority.WARNING, sentence, reason);
+    }
+
+    /// Like `log`, for events that outsiders can trigger. Logs a sentence, which must be one of a
+    /// few, at most once per second and priority; its next line has the number of suppressed ones.
+    public synchronized void logRateLimited(Journal.Priority priority, String sentence,
+            Throwable reason) {
+        String key = priority.mark(sentence);
+        Quiet last = quiet.getOrDefault(key, new Quiet(Long.MIN_VALUE, 0));
         if (Time.now() < last.until()) {
             onFailure.accept(reason);
-            quiet.put(sentence, new Quiet(last.until(), last.unsaid() + 1));
+            quiet.put(key, new Quiet(last.until(), last.unsaid() + 1));
             return;
         }
-        warn(sentence + (last.unsaid() == 0 ? "" : " (and " + last.unsaid() + " before it)"),
-                reason);
-        quiet.put(sentence, new Quiet(Time.now() + QUIET_MS, 0));
+        String others = last.unsaid() == 0 ? "" : " (and " + last.unsaid() + " before it)";
+        log(priority, sentence + others, reason);
+        quiet.put(key, new Quiet(Time.now() + QUIET_MS, 0));
     }
 
     private void write(String line) {
         out.println(line);
         long gone = missed.sumThenReset();
         if (gone > 0) {
-            out.println(Time.wall() + " " + gone + " log lines were dropped: the reader of the "
-                    + "log is too slow");
+            out.println(format(Journal.Priority.WARNING,
+                    gone + " log lines were dropped: the reader of the log is too slow"));
         }
     }
 
     /// Writes the remaining lines, but waits no longer than `CLOSE_MS` for their reader.
     @Override public void close() {
+        logCounts(Deadline.NEVER);
         writer.shutdown();
         try {
             writer.awaitTermination(CLOSE_MS, TimeUnit.MILLISECONDS);

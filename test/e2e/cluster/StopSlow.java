@@ -28,7 +28,7 @@ class StopSlow {
             assertFalse(cluster.node(leader).logText().contains("handed over"));
             Lab.signal("CONT", missing);
             cluster.node(leader).stop();
-            assertTrue(cluster.node(leader).logText().contains("handed over"));
+            assertTrue(cluster.node(leader).logText().contains("handed over to node"));
         }
     }
 }

@@ -68,6 +68,24 @@ final class EventLogTest {
         assertTrue(lines.size() < 1_000, lines.size() + " lines");
     }
 
+    private record Named(String name) { }
+
+    @Test void eachLineForTheJournalHasAPriority() {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        try (EventLog log = new EventLog(new PrintStream(output, true), true, _ -> { })) {
+            log.beginWith(new Named("first"));
+            log.info("two\n<4>lines");
+            log.event(LogLine.warning(new Named("a\nb")));
+            log.event(LogLine.warning(new Named("flood")).limited("key", 0));
+            log.warn("a step", new IllegalStateException("bug"));
+        }
+        List<String> lines = output.toString().replaceAll(">\\d\\S+Z ", ">").lines().toList();
+        assertEquals(List.of("<6>Named Name=\"first\"", "<6>two <4>lines",
+                "<4>Named Name=\"a\\nb\"", "<3>a step: bug",
+                "<3>\tjava.lang.IllegalStateException: bug"), lines.subList(0, 5));
+        assertTrue(lines.getLast().startsWith("<4>Named Name=\"flood\" Count=1 "), lines::toString);
+    }
+
     @Test void bugIsLoggedWithItsStackTraceAndCauses() {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         try (EventLog log = new EventLog(new PrintStream(output, true), _ -> { })) {

@@ -17,6 +17,7 @@ import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineEvent;
 import swarm.core.model.DataPath;
+import swarm.core.model.LoggedTask;
 import swarm.core.model.Problem;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
@@ -516,7 +517,8 @@ public final class Agent {
             for (TaskStatus status : moves) {
                 reporter.put(machine.id(), status);
                 saves.plan(machine.id(), machine.mustRemember(status), now);
-                out.add(new AgentOutput.Event(new AgentEvent.TaskMoved(machine.id(), status)));
+                out.add(new AgentOutput.Event(new AgentEvent.TaskMoved(
+                        LoggedTask.slot(machine.task(), self.hostname()), machine.id(), status)));
             }
         }
         saves.takeDue(now).ifPresent(out::add);

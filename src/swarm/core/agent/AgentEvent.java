@@ -5,8 +5,8 @@ import swarm.core.model.TaskStatus;
 
 /// Events for the agent's log. They request nothing.
 public sealed interface AgentEvent {
-    /// A task has a new status.
-    record TaskMoved(TaskId task, TaskStatus status) implements AgentEvent { }
+    /// A task has a new status. `slot` is its name, such as `web.1`.
+    record TaskMoved(String slot, TaskId task, TaskStatus status) implements AgentEvent { }
 
     /// A manager granted a session.
     record SessionGranted(String session) implements AgentEvent { }

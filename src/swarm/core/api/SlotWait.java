@@ -19,7 +19,7 @@ import swarm.json.Json;
 /// The planner's wait in a slot, and the one task that shows it as `Status.Wait`: the candidate,
 /// or else the current task, or else the newest one. It is not part of `Status.Err`, because
 /// Docker's clients take any text there for a failure.
-record SlotWait(SlotState slot, Task task, Wait reason) {
+public record SlotWait(SlotState slot, Task task, Wait reason) {
     /// Returns the wait that a task shows. Empty if its slot lacks nothing, or is about to change.
     static Optional<SlotWait> of(View view, Task task) {
         if (serves(view, task) || hasSuccessor(view, task)) {
@@ -34,6 +34,11 @@ record SlotWait(SlotState slot, Task task, Wait reason) {
             return Optional.of(new SlotWait(slot.get(), task, reason));
         }
         return Optional.empty();
+    }
+
+    /// Returns the problem of a task that waits because a lost one may write to its data.
+    public static Optional<Problem> waitForWriter(View view, Task task) {
+        return of(view, task).flatMap(SlotWait::dataInUse);
     }
 
     static boolean serves(View view, Task task) {

@@ -50,6 +50,7 @@ final class Leadership {
     /// Present until the dispatcher has read it. Nothing is proposed or sent to agents before.
     private Optional<FirstView> unread;
     final Dispatcher dispatcher = new Dispatcher();
+    final ReachabilityLog reachability;
     /// Decides before all clients and loops.
     private final Migration migration = new Migration();
     private final MemberReconciler members = new MemberReconciler();
@@ -76,6 +77,7 @@ final class Leadership {
         this.raft = raft;
         this.releases = releases;
         this.outputs = outputs;
+        this.reachability = new ReachabilityLog(committed);
         this.loops = new ControlLoops(LeaderLoops.inOrder(dispatcher.volumes()),
                 List.of(dispatcher, members), committed, moment);
         this.unread = Optional.of(new FirstView(committed, List.of(dispatcher, migration), moment));

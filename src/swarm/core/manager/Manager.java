@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import swarm.core.api.ApiResponse;
+import swarm.core.decisions.Decisions;
 import swarm.core.dispatcher.Dispatcher;
 import swarm.core.model.ClusterSpec;
 import swarm.core.model.NodeId;
@@ -24,6 +25,7 @@ import swarm.core.store.Store;
 import swarm.core.store.View;
 import swarm.json.RecordCodec;
 import swarm.runtime.Invariant;
+import swarm.runtime.LogLine;
 import swarm.runtime.NodeTimeouts;
 
 /// A manager as a state machine: `step` takes one input and returns the outputs that follow from
@@ -274,6 +276,7 @@ public final class Manager {
         leadership.memberChange(self.member(), committed, moment.nowMs()).ifPresent(change ->
                 toRaft(moment, new RaftInput.ChangeConfiguration(NO_CLIENT, change)));
         leadership.sendToAgents(committed, moment);
+        log(leadership.reachability.changes(raft.configuration().voters(), committed, moment));
     }
 
     /// Transfers the leadership to the other voter with the most complete log. Raft ends the
@@ -343,9 +346,12 @@ public final class Manager {
             committed = Store.skip(committed, entry.index());
             leading.ifPresent(Leadership::onMembersChanged);
         } else {
-            Store.Applied applied = leading
-                    .flatMap(l -> l.committed(entry.index(), entry.term()))
-                    .orElseGet(() -> Store.replay(committed, entry.index(), entry.data()));
+            Optional<Store.Applied> own =
+                    leading.flatMap(l -> l.committed(entry.index(), entry.term()));
+            Store.Applied applied =
+                    own.orElseGet(() -> Store.replay(committed, entry.index(), entry.data()));
+            // Only the leader that has proposed an entry logs it, so no replay repeats a line.
+            own.map(Decisions::of).ifPresent(this::log);
             committed = applied.view();
             applied.events().forEach(event -> names = names.with(event.object()));
             leading.ifPresent(leadership -> leadership.onCommitted(applied.events()));
@@ -368,6 +374,10 @@ public final class Manager {
             output(new ManagerOutput.TakeSnapshot(raft.snapshotMetaAt(snapshotIndex),
                     committed, wanted.logEntriesForSlowFollowers()));
         }
+    }
+
+    private void log(List<LogLine> decisions) {
+        decisions.forEach(line -> happened(new ManagerEvent.Decided(line)));
     }
 
     private void happened(ManagerEvent event) {

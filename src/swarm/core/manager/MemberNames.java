@@ -74,9 +74,15 @@ public final class MemberNames {
     /// Returns an event's JSON with a name in place of each member id. A manager that has just
     /// joined has no names yet; `address` gives the next best.
     public Json named(Json json, Function<MemberId, Optional<String>> address) {
-        if (json instanceof Json.Arr(List<Json> items)) {
-            return new Json.Arr(items.stream().map(item -> named(item, address)).toList());
-        }
+        return switch (json) {
+            case Json.Arr(List<Json> items) ->
+                new Json.Arr(items.stream().map(item -> named(item, address)).toList());
+            case Json.Str(String sentence) -> new Json.Str(named(sentence));
+            case Json _ -> namedFields(json, address);
+        };
+    }
+
+    private Json namedFields(Json json, Function<MemberId, Optional<String>> address) {
         if (json.asObj().find("Number").isPresent()) {
             MemberId member = new MemberId(json.asObj().num("Number"));
             return new Json.Str(names.containsKey(member) ? of(member)
@@ -87,5 +93,12 @@ public final class MemberNames {
             named = named.asObj().with(field.getKey(), named(field.getValue(), address));
         }
         return named;
+    }
+
+    /// Names the member at the end of a sentence, as in "handed over to".
+    private String named(String sentence) {
+        int lastWord = sentence.lastIndexOf(' ') + 1;
+        return names.keySet().stream().filter(id -> sentence.endsWith(" " + id)).findFirst()
+                .map(id -> sentence.substring(0, lastWord) + of(id)).orElse(sentence);
     }
 }

@@ -5,5 +5,5 @@
 /// The manager must not wait, read a clock or do I/O. `node` steps it, and so does the simulator.
 ///
 /// Start with [swarm.core.manager.Manager].
-/// Next: `core.replies`.
+/// Next: `core.decisions`.
 package swarm.core.manager;

@@ -52,6 +52,16 @@ public final class Phrases {
         return LOGIN_REFUSED.matcher(error).matches();
     }
 
+    /// Whether the error of a task says that its image could not be pulled.
+    static boolean saysNoImage(String error) {
+        return error.startsWith("No such image: ");
+    }
+
+    /// Whether the error of a task is Docker's for this exit code, and nothing more.
+    static boolean saysOnlyExit(String error, long code) {
+        return error.equals("task: non-zero exit (" + code + ")");
+    }
+
     /// Returns what to append to those errors of Docker's API that lack our remedy. Docker's
     /// client, too, names the flag for an address that the daemon cannot choose.
     public static String remedy(String error) {

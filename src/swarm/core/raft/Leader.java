@@ -124,7 +124,7 @@ final class Leader implements Role {
         long restingMs = state.timeouts.restingHeartbeatMs();
         nextHeartbeatMs = now + (isAtRest() ? restingMs : HEARTBEAT_MS);
         if (heardByMajorityAt() < now - state.electionTimeoutMs()) {
-            stepDown("no majority answers");
+            stepDown(RaftEvent.LostLeadership.NO_MAJORITY);
             return;
         }
         pendingTransfer.filter(h -> now >= h.deadlineMs).ifPresent(this::abandon);

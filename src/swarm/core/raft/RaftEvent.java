@@ -17,7 +17,9 @@ public sealed interface RaftEvent {
     record BecameLeader(long term, long lastIndex) implements RaftEvent {}
 
     /// This server is no longer the leader.
-    record LostLeadership(long term, String why) implements RaftEvent {}
+    record LostLeadership(long term, String why) implements RaftEvent {
+        public static final String NO_MAJORITY = "no majority answers";
+    }
 
     /// This server follows `leader` from now on.
     record FollowsLeader(long term, MemberId leader) implements RaftEvent {}

@@ -8,6 +8,7 @@ import swarm.io.wire.Dialer;
 import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.runtime.EventLog;
+import swarm.runtime.Journal;
 import swarm.runtime.Time;
 
 /// Delivers the streams that a manager's [StreamBroker] has requested from this node.
@@ -49,7 +50,8 @@ public final class StreamSender implements AutoCloseable {
                 handler.handle(link);
             }
         } catch (IOException e) {
-            log.warn("a stream for the manager at " + addr + " is lost", e);
+            // This is also how a stream ends whose client has left.
+            log.log(Journal.Priority.INFO, "a stream for the manager at " + addr + " is lost", e);
         }
     }
 

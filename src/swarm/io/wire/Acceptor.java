@@ -52,6 +52,15 @@ public final class Acceptor implements AutoCloseable {
         void serve(Arrival arrival) throws IOException;
     }
 
+    /// A failure of the port itself, and not of one connection.
+    static final class AcceptException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        AcceptException(Throwable cause) {
+            super("cannot accept connections: " + cause, cause);
+        }
+    }
+
     /// An accepted connection. Only its own thread uses it.
     public final class Arrival {
         private final PlainSocket socket;
@@ -198,7 +207,7 @@ public final class Acceptor implements AutoCloseable {
     /// because nobody could connect without it.
     private void backOff(Throwable failure, long ms) {
         if (ms == BACKOFF_MIN_MS) {
-            onError.accept(new IOException("cannot accept connections: " + failure, failure));
+            onError.accept(new AcceptException(failure));
         }
         LockSupport.parkNanos(ms * 1_000_000);
     }

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import swarm.core.agent.Agent;
 import swarm.core.agent.AgentEvent;
 import swarm.core.agent.AgentInput;
+import swarm.core.agent.AgentLog;
 import swarm.core.agent.AgentOutput;
 import swarm.core.agent.SaveQueue;
 import swarm.core.engine.EngineAnswer;
@@ -27,6 +28,7 @@ import swarm.io.transport.ManagerLink;
 import swarm.net.kernel.Prober;
 import swarm.node.membership.LocalNode;
 import swarm.node.membership.NodeContext;
+import swarm.runtime.Deadline;
 import swarm.runtime.Mailbox;
 import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
@@ -38,6 +40,8 @@ import swarm.runtime.Time;
 public final class AgentLoop implements AutoCloseable {
     /// How long a stop waits for the managers. It must not delay the shutdown of a host.
     private static final long ANNOUNCE_MS = 3_000;
+    /// The time for a first session: a cold JVM, and the election after a start of all managers.
+    private static final long FIRST_SESSION_MS = 20_000;
 
     private final Mailbox<AgentInput> mailbox;
     private final Agent agent;
@@ -56,6 +60,7 @@ public final class AgentLoop implements AutoCloseable {
     /// The problem of the disk that the agent was given last; empty for none.
     private Problem slowDisk = Problem.Kind.SLOW_DISK.of("");
     private final CountDownLatch readyToStop = new CountDownLatch(1);
+    private final AgentLog lines;
 
     /// Whether the agent has a session with a manager, as of its last event.
     private volatile boolean inSession;
@@ -64,23 +69,28 @@ public final class AgentLoop implements AutoCloseable {
     /// The node's problems, and whether the engine has yet to answer, as of the agent's last step.
     private volatile List<Problem> current = List.of();
     private volatile boolean awaitsEngine = true;
+    /// When the first session is overdue, in monotonic ms; MIN_VALUE once it is granted.
+    private volatile long firstSessionAt = Deadline.NEVER;
 
     /// The parts of the node that perform the agent's outputs. `toLeader` sends a request and
     /// waits. `onRefused` is called when the managers refuse the node for good.
     public record Context(ManagerLink link, NodeTraffic traffic, Consumer<RpcRequest> toLeader,
             Consumer<AgentOutput.RoleAndManagers> onRoleAndManagers, Runnable onRefused) { }
 
-    public AgentLoop(Agent agent, Mailbox<AgentInput> mailbox, LocalNode self, Context node) {
+    public AgentLoop(Agent agent, Mailbox<AgentInput> mailbox, LocalNode self, Context node,
+            AgentLog lines) {
         this.agent = agent;
         this.mailbox = mailbox;
         this.host = self.host;
         this.self = self;
         this.node = node;
         this.file = new RetriedWrite("this node's tasks cannot be saved", host.log());
+        this.lines = lines;
         this.thread = Thread.ofPlatform().name("agent").unstarted(this::run);
     }
 
     public void start() {
+        firstSessionAt = Time.now() + FIRST_SESSION_MS;
         self.savedTimeouts.ifPresent(saved -> mailbox.put(new AgentInput.TimeoutsRestored(saved)));
         reportDataPath();
         node.traffic().restore().ifPresent(
@@ -115,13 +125,18 @@ public final class AgentLoop implements AutoCloseable {
         return awaitsEngine;
     }
 
+    /// Whether the agent has had no session yet, and that is still normal.
+    public boolean awaitsFirstSession() {
+        return Time.now() < firstSessionAt;
+    }
+
     /// Asks the managers to leave this node its tasks while the daemon restarts, and waits until
     /// they have stored that.
     public void announceStop() {
         mailbox.put(new AgentInput.AnnounceStop());
         try {
             if (!readyToStop.await(ANNOUNCE_MS, TimeUnit.MILLISECONDS)) {
-                host.log().info("no manager has confirmed the stop; the tasks may be replaced");
+                host.log().warn("no manager has confirmed the stop; the tasks may be replaced");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -148,6 +163,7 @@ public final class AgentLoop implements AutoCloseable {
                 refusal = agent.refusal();
                 awaitsEngine = agent.awaitsEngine();
                 if (inSession) {
+                    firstSessionAt = Long.MIN_VALUE;
                     self.setAgentTimeouts(agent.timeouts());
                 }
             }
@@ -215,7 +231,7 @@ public final class AgentLoop implements AutoCloseable {
                     .start(() -> node.toLeader().accept(new RpcRequest.UpdateContainers(statuses)));
             case AgentOutput.Event event -> {
                 onEvent(event.event());
-                host.log().event((Record) event.event());
+                lines.of(event.event()).ifPresent(host.log()::event);
             }
         }
     }

@@ -102,7 +102,7 @@ public final class Leftovers implements AutoCloseable {
         Optional<String> failure = attempt();
         failure.ifPresent(why -> {
             cleanKernel();
-            host.log().info("the swarm's containers will be removed later: " + why);
+            host.log().warn("the swarm's containers will be removed later: " + why);
             if (!retries.isShutdown()) {
                 retries.execute(this::retry);
             }

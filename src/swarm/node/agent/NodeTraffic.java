@@ -50,7 +50,7 @@ public final class NodeTraffic implements AutoCloseable {
         Optional<Problem> missing = missing(host);
         engineRules = DockerEngine.of(host.engine()).filter(_ -> missing.isEmpty())
                 .map(engine -> new EngineRulesMonitor(engine.api(), node.problems));
-        overlay = new Overlay(missing, mesh::awaitBound, host.log()::info, node.problems,
+        overlay = new Overlay(missing, mesh::awaitBound, host.log()::warn, node.problems,
                 saved -> engineRules.ifPresent(monitor -> monitor.onKernelCheck(saved)));
         mesh.onMissingRule(overlay::repair);
         cleaner = new ConnectionCleaner(mesh, overlay.usable(), node.problems);

@@ -5,11 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import swarm.Program;
+import swarm.core.model.Problem;
 import swarm.http.HttpServer;
 import swarm.http.ServerLimits;
 import swarm.io.disk.StateDir;
@@ -21,7 +24,10 @@ import swarm.node.SwarmNode;
 import swarm.node.gateway.ApiServer;
 import swarm.node.gateway.EngineGateway;
 import swarm.node.membership.NodeContext;
+import swarm.runtime.Deadline;
 import swarm.runtime.EventLog;
+import swarm.runtime.Journal;
+import swarm.runtime.Time;
 
 /// The daemon, in the foreground. It opens the state directory, the socket and the engine, resumes
 /// the membership that it finds, and serves until it is stopped or its disk fails. SIGTERM and
@@ -30,15 +36,21 @@ public final class Daemon {
     /// How long a stop waits for requests in progress.
     private static final long STOP_MS = 2_000;
     private static final Path HOSTNAME = Path.of("/proc/sys/kernel/hostname");
+    /// The interval at which problems and the counts of floods are logged.
+    private static final long LOG_MS = 1_000;
 
     private final MemoryExit memory = new MemoryExit();
-    private final EventLog log = new EventLog(System.err, memory::check);
+    private final EventLog log =
+            new EventLog(System.err, Journal.readsStandardError(), memory::check);
     /// Opened when the daemon is to stop.
     private final CountDownLatch over = new CountDownLatch(1);
     /// Opened when everything is closed, so that the thread of the signal may end the process.
     private final CountDownLatch stopped = new CountDownLatch(1);
     /// The exit status of the process; set before `over` opens.
     private volatile int status;
+
+    /// The first line of the log.
+    private record DaemonStarted(String version, String node) { }
 
     private Daemon() { }
 
@@ -58,7 +70,8 @@ public final class Daemon {
             serve(Settings.of(args));
         } catch (IOException e) {
             log.close();
-            System.err.println("swarm: " + (e.getMessage() == null ? e : e.getMessage()));
+            System.err.println(
+                    Journal.asError("swarm: " + (e.getMessage() == null ? e : e.getMessage())));
             return 1;
         } catch (InterruptedException e) {
             return 1;
@@ -75,11 +88,13 @@ public final class Daemon {
         try (StateDir dir = StateDir.open(settings.dataDir())) {
             serve(settings, dir, new SavedOptions(dir, settings));
         }
+        log.logCounts(Deadline.NEVER);
         log.info("swarm daemon stopped");
     }
 
     private void serve(Settings settings, StateDir dir, SavedOptions options)
             throws IOException, InterruptedException {
+        log.beginWith(new DaemonStarted(Program.VERSION, hostname(options).get()));
         SecureRandom random = new SecureRandom();
         try (SocketFile socket = SocketFile.bind(settings.socket(), settings.group());
                 EngineGateway gateway =
@@ -136,7 +151,8 @@ public final class Daemon {
             JarClasses.loadAll(log);
             log.info("swarm daemon ready on " + settings.host());
             IdleCollector collector = IdleCollector.ofThisProcess();
-            while (!over.await(IdleCollector.CHECK_MS, TimeUnit.MILLISECONDS)) {
+            ProblemLog problems = new ProblemLog();
+            while (keepLogging(lifecycle, problems, new BootAdvice(settings).find())) {
                 collector.check();
                 socket.adoptGroup(gateway.engine());
             }
@@ -146,6 +162,28 @@ public final class Daemon {
         } catch (OutOfMemoryError e) {
             memory.check(e);
         }
+    }
+
+    /// Logs the node's problems and the counts of floods, for `IdleCollector.CHECK_MS`. Returns
+    /// false as soon as the daemon is to stop.
+    private boolean keepLogging(Lifecycle lifecycle, ProblemLog problems, List<Problem> advice)
+            throws InterruptedException {
+        for (long waitedMs = 0; waitedMs < IdleCollector.CHECK_MS; waitedMs += LOG_MS) {
+            if (over.await(LOG_MS, TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+            log.logCounts(Time.now());
+            // A join or a leave passes through states that are problems at any other time.
+            if (!lifecycle.isChanging()) {
+                List<Problem> present = new ArrayList<>();
+                lifecycle.member().ifPresent(node -> {
+                    present.addAll(node.problemsToLog());
+                    present.addAll(advice);
+                });
+                problems.changes(lifecycle.hostname(), present, Time.now()).forEach(log::event);
+            }
+        }
+        return true;
     }
 
     /// Announces an orderly stop, unless the containers are about to stop too. The only manager of
@@ -186,7 +224,7 @@ public final class Daemon {
     }
 
     private void fail(Throwable reason) {
-        log.warn("the daemon cannot go on and stops", reason);
+        log.log(Journal.Priority.ERROR, "the daemon cannot go on and stops", reason);
         status = 1;
         over.countDown();
     }

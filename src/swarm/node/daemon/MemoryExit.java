@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import swarm.node.MemoryShortage;
+import swarm.runtime.Journal;
 
 /// Ends the process at once when any thread has run out of memory, as a crash would. An orderly
 /// stop needs memory and the help of threads that may have died, and a daemon that runs without
@@ -13,9 +14,10 @@ final class MemoryExit {
     private static final int RESERVE_BYTES = 256 << 10;
     private static final byte[] NOTHING = {};
 
-    private final byte[] remedy = ("the daemon is out of memory and exits; it may use "
-            + (Runtime.getRuntime().maxMemory() >> 20) + " MB; set JDK_JAVA_OPTIONS=-Xmx... in "
-            + "its environment for more\n").getBytes(StandardCharsets.US_ASCII);
+    private final byte[] remedy = (Journal.asError("the daemon is out of memory and exits")
+            + "; it may use " + (Runtime.getRuntime().maxMemory() >> 20)
+            + " MB; set JDK_JAVA_OPTIONS=-Xmx... in its environment for more\n")
+            .getBytes(StandardCharsets.US_ASCII);
     /// Heap that is given up for the exit.
     private byte[] reserve = new byte[RESERVE_BYTES];
     /// Present while the node loads its state and no client is served.

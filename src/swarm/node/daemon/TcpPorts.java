@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import swarm.core.model.Problem;
 import swarm.http.HttpServer;
 import swarm.io.wire.Acceptor;
+import swarm.io.wire.ConnectionLog;
 import swarm.io.wire.PlainSocket;
 import swarm.node.Lifecycle;
 import swarm.runtime.EventLog;
@@ -37,7 +38,7 @@ final class TcpPorts implements AutoCloseable {
             String name, EventLog log) throws IOException {
         return address.isEmpty() ? Optional.empty()
                 : Optional.of(Acceptor.bind(address.get(), strangersMax, PlainSocket::forClient,
-                        e -> log.warnRateLimited("a connection to the " + name + " port", e)));
+                        new ConnectionLog(log, "a connection to the " + name + " port")));
     }
 
     void start(HttpServer server, Lifecycle lifecycle) {

@@ -21,6 +21,7 @@ import swarm.core.manager.ManagerOutput;
 import swarm.core.manager.WriteAnswers;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
 import swarm.core.raft.MemberId;
@@ -33,6 +34,7 @@ import swarm.io.transport.RaftLinks;
 import swarm.io.transport.SnapshotTransfer;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.AccessRules;
+import swarm.io.wire.ConnectionLog;
 import swarm.io.wire.FrameChannel;
 import swarm.io.wire.Link;
 import swarm.io.wire.LinkServer;
@@ -134,7 +136,7 @@ public final class LocalManager implements AutoCloseable {
             port = Optional.of(LinkServer.open(AdvertiseAddress.socket(state.listen()),
                     credentials.handshakeConfig(),
                     accessCheck, this::serve,
-                    e -> log.warnRateLimited("a connection to this manager", e)));
+                    new ConnectionLog(log, "a connection to this manager")));
         } catch (IOException refused) {
             close();
             throw refused;
@@ -373,6 +375,14 @@ public final class LocalManager implements AutoCloseable {
     public ManagerOutput.Reply staleRead() {
         return loop.clients().ask(ManagerInput.StaleRead::new,
                 Time.now() + timeouts().electionMs(), ApiResponse.error(503, MUTE));
+    }
+
+    /// Returns the problem of a manager that does not answer, or knows no leader.
+    public Optional<Problem> quorumProblem() {
+        if (!loop.stuck() && staleRead() instanceof ManagerOutput.ReadView read) {
+            return read.quorum().problem();
+        }
+        return stopped() ? Optional.empty() : Optional.of(Problem.Kind.MANAGER_SILENT.of(MUTE));
     }
 
     /// Returns raft's state on this manager, with the first few entries from an index on.

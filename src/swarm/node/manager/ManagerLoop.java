@@ -23,6 +23,7 @@ import swarm.runtime.Deadline;
 import swarm.runtime.EventLog;
 import swarm.runtime.Invariant;
 import swarm.runtime.IoAction;
+import swarm.runtime.LogLine;
 import swarm.runtime.Mailbox;
 import swarm.runtime.NodeTimeouts;
 import swarm.runtime.RetriedWrite;
@@ -35,6 +36,8 @@ import swarm.runtime.Time;
 final class ManagerLoop implements AutoCloseable {
     /// How often writing is tried again while the disk has no room.
     private static final long SHORTAGE_MS = 1_000;
+    /// A manager without a quorum asks for pre-votes without end. Further requests are counted.
+    private static final int PRE_VOTE_LINES_MAX = 3;
 
     /// The environment of the loop: the node, the links to agents and to members of raft, and the
     /// snapshots.
@@ -158,7 +161,7 @@ final class ManagerLoop implements AutoCloseable {
             case ManagerOutput.Applied applied -> events.add(SwarmEvent.of(applied.applied()));
             case ManagerOutput.TakeSnapshot cut ->
                 inBackground(() -> context.snapshots().save(cut));
-            case ManagerOutput.Event event -> context.log().event((Record) event.event());
+            case ManagerOutput.Event event -> context.log().event(event.event().line());
             case ManagerOutput.FromRaft raft -> perform(raft.output());
         }
     }
@@ -261,8 +264,21 @@ final class ManagerLoop implements AutoCloseable {
         }
     }
 
+    /// An election is not an incident, because an orderly stop has one too.
+    private static LogLine line(RaftEvent event) {
+        return switch (event) {
+            case RaftEvent.LeaderGone _, RaftEvent.LostEntries _, RaftEvent.Diverged _ ->
+                LogLine.warning((Record) event);
+            case RaftEvent.LostLeadership lost ->
+                LogLine.warningIf(lost.why().equals(RaftEvent.LostLeadership.NO_MAJORITY), lost);
+            case RaftEvent.AskedPreVotes asked ->
+                LogLine.info(asked).limited("pre-votes " + asked.term(), PRE_VOTE_LINES_MAX);
+            case RaftEvent _ -> LogLine.info((Record) event);
+        };
+    }
+
     private void onEvent(RaftEvent event) {
-        context.log().event((Record) event,
+        context.log().event(line(event),
                 fields -> manager.names().named(fields, context.node().addresses::of));
         if (event instanceof RaftEvent.ConfigurationChanged changed) {
             context.raft().setMembers(changed.configuration());

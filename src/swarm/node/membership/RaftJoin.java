@@ -8,6 +8,7 @@ import swarm.core.model.Node;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.io.disk.Wal;
+import swarm.io.wire.ConnectionLog;
 import swarm.io.wire.LinkServer;
 import swarm.io.wire.Protocol;
 
@@ -26,7 +27,7 @@ public record RaftJoin(LocalNode node) {
         }
         try (LinkServer _ = LinkServer.open(AdvertiseAddress.socket(node.state().listen()),
                 node.credentials.handshakeConfig(), this::onlyDialBack, _ -> { },
-                e -> node.host.log().warn("a connection failed", e))) {
+                new ConnectionLog(node.host.log(), "a connection failed"))) {
             return send(managers, request);
         }
     }

@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import sim.SiteStack;
 import swarm.core.api.ApiResponse;
@@ -34,6 +36,7 @@ import swarm.core.store.Command;
 import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
+import swarm.runtime.LogLine;
 
 /// A site in memory: a single manager without a disk, services in stacks of ten with a network
 /// each, and nodes whose agents obey at once. A tick takes a millisecond.
@@ -55,6 +58,10 @@ public final class LargeSite {
     private long changedAt;
     private StepMeter meter = new StepMeter();
     private int services;
+    /// Receives the leader's lines for the daemon's log.
+    Consumer<LogLine> log = _ -> { };
+    /// Returns the status that an agent reports in place of a task's plain one.
+    BiFunction<Task, TaskStatus, TaskStatus> outcome = (_, status) -> status;
 
     /// A node's agent. It has at most one batch of statuses under way.
     private final class Agent {
@@ -97,8 +104,9 @@ public final class LargeSite {
             List<AgentMessage.StatusReport> reports = new ArrayList<>();
             while (!reporting && !unreported.isEmpty() && reports.size() < REPORTS_MAX) {
                 TaskId task = unreported.pollFirst();
+                TaskStatus plain = TaskStatus.of(wallClock(), states.get(task), "");
                 reports.add(new AgentMessage.StatusReport(task,
-                        TaskStatus.of(BEGIN.plusMillis(now), states.get(task), "")));
+                        view().task(task).map(its -> outcome.apply(its, plain)).orElse(plain)));
             }
             if (!reports.isEmpty()) {
                 reporting = true;
@@ -133,6 +141,35 @@ public final class LargeSite {
         lead(Store.apply(view, 2, new Command(BEGIN, List.of(Transaction.of(changes)))).view());
         post("/networks/create", SiteStack.sharedNetwork().text());
         settle();
+    }
+
+    /// Joins a worker with a host name of its own, which is also its id.
+    void join(String name) {
+        Node.Description like = SingleManager.firstView().nodes().getFirst().description();
+        Node node = new Node(new NodeId(name), Version.NONE, BEGIN, BEGIN,
+                new Node.Spec("", new TreeMap<>(), Node.Role.WORKER, Node.Availability.ACTIVE),
+                Node.Description.EMPTY, new Node.Status(Node.State.UNKNOWN, "", ""),
+                Optional.empty());
+        change(new Change.Create(node));
+        attach(node.withDescription(new Node.Description(name, like.platform(), like.resources(),
+                like.engine(), like.tlsInfo())));
+    }
+
+    /// Gives a node an agent, and makes it the first of the nodes.
+    void attach(Node node) {
+        agents.addFirst(new Agent(node));
+        byNode.put(node.id(), agents.getFirst());
+        agents.getFirst().register();
+        settle();
+    }
+
+    void change(Change change) {
+        write((_, _) -> new WriteResult.Propose(List.of(change), ApiResponse.empty(200)));
+        settle();
+    }
+
+    Instant wallClock() {
+        return BEGIN.plusMillis(now);
     }
 
     public View view() {
@@ -301,6 +338,7 @@ public final class LargeSite {
                         ? new String(answer.body(), StandardCharsets.UTF_8) : refused);
                 case ManagerOutput.Event(ManagerEvent.Refused refused) ->
                     throw new AssertionError(refused);
+                case ManagerOutput.Event(ManagerEvent event) -> log.accept(event.line());
                 case ManagerOutput _ -> { }
             }
         });

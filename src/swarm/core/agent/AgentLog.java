@@ -1,0 +1,56 @@
+package swarm.core.agent;
+
+import java.util.Optional;
+import swarm.core.model.LoggedTask;
+import swarm.runtime.LogLine;
+
+/// Turns an agent's events into lines of the daemon's log. Few are warnings, because the leader
+/// logs the failures of tasks, and the node logs lost managers as its problem.
+public final class AgentLog {
+    /// The lines of a service before they are counted: the starts of about four tasks.
+    private static final int MOVES_MAX = 20;
+    /// The same for events that each retry repeats.
+    private static final int REPEATS_MAX = 3;
+
+    /// False while a new node waits for its first session: it has no managers to lose.
+    private boolean hadManagers;
+    /// Whether the last loss of the managers was logged.
+    private boolean lossLogged;
+
+    public AgentLog(boolean isNewNode) {
+        hadManagers = !isNewNode;
+    }
+
+    /// Returns the line for the agent's next event; empty if it gets none.
+    public Optional<LogLine> of(AgentEvent event) {
+        LogLine line = LogLine.info((Record) event);
+        return switch (event) {
+            case AgentEvent.TaskMoved moved -> Optional.of(withoutErrorText(moved));
+            case AgentEvent.SessionGranted _ -> {
+                hadManagers = true;
+                yield Optional.of(line);
+            }
+            case AgentEvent.ManagersLost _ -> {
+                lossLogged = hadManagers;
+                yield Optional.of(line).filter(_ -> lossLogged);
+            }
+            case AgentEvent.ManagersBack _ -> Optional.of(line).filter(_ -> lossLogged);
+            case AgentEvent.SessionRefused refused ->
+                Optional.of(line.limited("refused " + refused.reason(), REPEATS_MAX));
+            case AgentEvent.UnassignedContainerFound _ ->
+                Optional.of(line.limited("unassigned", MOVES_MAX));
+            case AgentEvent.EngineLost lost -> Optional.of(LogLine.warning(lost));
+            case AgentEvent.EngineFound _, AgentEvent.ReadyToStop _,
+                    AgentEvent.AssignmentsMissed _ -> Optional.of(line);
+        };
+    }
+
+    /// Failures have a series of their own, so that a large deployment does not hide them.
+    private static LogLine withoutErrorText(AgentEvent.TaskMoved moved) {
+        LogLine line = LogLine.info(new AgentEvent.TaskMoved(moved.slot(), moved.task(),
+                LoggedTask.status(moved.status())));
+        String service = LoggedTask.service(moved.slot());
+        return moved.status().state().failure() ? line.limited("ended " + service, REPEATS_MAX)
+                : line.limited("moved " + service, MOVES_MAX);
+    }
+}
