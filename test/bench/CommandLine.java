@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import run.TestPaths;
 
 /// The duration of a command: `node ls` by docker and by our jar on the same socket, compared
 /// with the minimum for a JVM; then that of the first `init`.
@@ -20,7 +21,7 @@ final class CommandLine {
         try (Installation installed = Installation.make();
                 Lab lab = Lab.ofContainers(TestEngine.address()).start()) {
             lab.init();
-            String jar = System.getProperty("swarm.jar");
+            String jar = TestPaths.jar();
             return new Comparison("node ls", "ms", size.of(30, 1)).run(List.of(
                     Variant.timed("docker node ls", () -> lab.docker("node", "ls").ok()),
                     Variant.timed("java -jar swarm.jar node ls",

@@ -6,6 +6,7 @@ import e2e.upgrade.ReleasedJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import run.TestPaths;
 
 /// The program as `make install` puts it on a host, with its class caches, in a directory of its
 /// own.
@@ -26,7 +27,7 @@ record Installation(Path prefix) implements AutoCloseable {
     }
 
     private static Path root() {
-        return Path.of(System.getProperty("test.dir")).getParent();
+        return TestPaths.dir().getParent();
     }
 
     String program() {

@@ -4,13 +4,13 @@ import e2e.Lab;
 import e2e.upgrade.ReleasedJar;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import run.TestPaths;
 
 /// What a change costs on many hosts, where each node hears of each task: one global service on a
 /// network is deployed, and updated twice, five tasks at a time. It has no virtual address and no
@@ -22,8 +22,8 @@ record ManyHosts(StackHosts hosts, String side, Figures figures) {
 
     static String run(int count, long rounds, RunSize size) throws IOException {
         Map<String, List<String>> programs = new LinkedHashMap<>();
-        programs.put("swarm", plain(System.getProperty("swarm.jar"),
-                Files.readString(Path.of(System.getProperty("test.dir")).resolveSibling(FLAGS))));
+        programs.put("swarm", plain(TestPaths.jar(),
+                Files.readString(TestPaths.dir().resolveSibling(FLAGS))));
         programs.put("Docker", List.of());
         programs.put("last release", plain(ReleasedJar.of(ReleasedJar.LAST),
                 ReleasedJar.source(ReleasedJar.LAST, FLAGS)));

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import run.TestPaths;
 
 /// Docker's own swarm, to compare with or to move from: one manager and its workers, each an engine
 /// on a host of its own. The hosts have the names of a `TestCluster`'s.
@@ -13,7 +14,7 @@ public final class DockerSwarm implements AutoCloseable {
     public static final String USUAL_ENGINE =
             System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "installed");
 
-    private static final Path SCRIPT = Path.of(System.getProperty("test.dir"), "e2e", "engine.sh");
+    private static final Path SCRIPT = TestPaths.dir().resolve("e2e", "engine.sh");
 
     private final TestNetwork net;
     private final String kind;

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import run.TestPaths;
 import swarm.cli.LabEnvironment;
 
 /// One daemon on this machine, in a directory of its own, used as a user would use it.
@@ -38,7 +39,7 @@ public final class Lab implements AutoCloseable {
     public static final long PATIENCE_S = 60;
     private static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_S);
     private static final Pattern ID = Pattern.compile("\\b[0-9a-z]{25}\\b");
-    private static final String JAR = System.getProperty("swarm.jar");
+    private static final String JAR = TestPaths.jar();
     private static final List<String> FAST = List.of("-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
 

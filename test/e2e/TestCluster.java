@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.opentest4j.TestAbortedException;
+import run.TestPaths;
 import swarm.json.Json;
 
 /// Several daemons on this machine that form one swarm: first the managers, then the workers. Each
@@ -24,7 +25,7 @@ public final class TestCluster implements AutoCloseable {
     private final int managers;
     private final Optional<TestNetwork> net;
     /// The program that nodes begin with.
-    private String jar = System.getProperty("swarm.jar");
+    private String jar = TestPaths.jar();
     /// The further fields of the request to `init`; empty for the default settings.
     private String settings = ",\"Spec\":{\"Dispatcher\":{\"HeartbeatPeriod\":1000000000}}";
 

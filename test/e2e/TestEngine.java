@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import run.TestPaths;
 
 /// A real Docker engine for tests: the one that `SWARM_TEST_ENGINE` names, or one
 /// that `engine.sh` starts.
@@ -17,7 +18,7 @@ public final class TestEngine implements AutoCloseable {
     /// A client that builds with BuildKit. Debian 12's needs no plugin for that, unlike later ones.
     public static final String BUILDKIT = "DOCKER_BUILDKIT=1 /usr/bin/docker";
 
-    private static final Path SCRIPT = Path.of(System.getProperty("test.dir"), "e2e", "engine.sh");
+    private static final Path SCRIPT = TestPaths.dir().resolve("e2e", "engine.sh");
     private static final String BUILD = "d=$(mktemp -d); head -c %d /dev/urandom >$d/data; "
             + "printf 'FROM busybox:lab\\nCOPY data /data\\n' >$d/Dockerfile; "
             + BUILDKIT + " -H %s build -q -t %s $d; rm -r $d";

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import run.Recording;
+import run.TestPaths;
 
 /// Plays the stories in golden/planner. Lines that begin with `>` are commands, lines that begin
 /// with two blanks are their effects, and all other lines are notes for the reader.
@@ -26,7 +27,7 @@ class RecordedStoriesTest {
     }
 
     private static void check(String name) throws IOException {
-        Path file = Path.of(System.getProperty("test.dir"), "golden", name);
+        Path file = TestPaths.dir().resolve("golden", name);
         List<String> actual = new ArrayList<>();
         Story story = null;
         for (String line : Files.readAllLines(file)) {

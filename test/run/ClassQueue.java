@@ -18,7 +18,7 @@ final class ClassQueue {
     private final Optional<Path> shared;
 
     ClassQueue(List<String> names, Optional<Path> shared) throws IOException {
-        Path order = Path.of(System.getProperty("test.dir", "test"), "run", "longest.txt");
+        Path order = TestPaths.dir().resolve("run", "longest.txt");
         List<String> longestLast = Files.readAllLines(order).reversed();
         classes = new ArrayList<>(names);
         classes.sort(Comparator.<String>comparingInt(longestLast::indexOf).reversed()

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /// the program. A difference fails the test and writes the new text below
 /// `build/recorded`, for `make accept`.
 public final class Recording {
-    private static final Path TESTS = Path.of(System.getProperty("test.dir", "test"));
+    private static final Path TESTS = TestPaths.dir();
     private static final Path CHANGED = TESTS.resolveSibling("build").resolve("recorded");
 
     private Recording() { }

@@ -19,7 +19,7 @@ import sim.Mutants;
 /// kept under its key from `SoakKeys`. The product's code chooses the seeds, so a seed that has
 /// failed runs again after its oracle was changed.
 public final class SoakItems {
-    private static final Path TESTS = Path.of(System.getProperty("test.dir"));
+    private static final Path TESTS = TestPaths.dir();
     private static final String NEWEST = "SWARM_TEST_DOCKERD=sid+containerd sid installed";
     /// What a source says that starts an engine or changes a firewall.
     private static final String ENGINE =

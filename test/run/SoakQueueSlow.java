@@ -81,7 +81,7 @@ class SoakQueueSlow {
 
     /// The tests of an abstract class run in its subclasses.
     @Test void everyTestBelongsToARun() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of(System.getProperty("test.dir")))) {
+        try (Stream<Path> files = Files.walk(TestPaths.dir())) {
             for (Path file : files.filter(each ->
                     each.toString().matches(".*(?<!Test|Slow|Soak)\\.java")).toList()) {
                 String source = Files.readString(file);

@@ -6,12 +6,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import run.TestPaths;
 
 /// Whether a [Detector] has caught a planted bug, and one line that says how. A catch is a trial
 /// that fails with the bug, by a check or an exception of the product, and passes without it.
 record MutantVerdict(boolean caught, String text) {
-    private static final Path SOURCES =
-            Path.of(System.getProperty("test.dir")).resolveSibling("src");
+    private static final Path SOURCES = TestPaths.dir().resolveSibling("src");
     /// Types are compared by name, because the trials have class loaders of their own.
     private static final String ASSERTION = "org.opentest4j.AssertionFailedError";
     private static final List<String> ORACLES =

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import run.Argument;
+import run.TestPaths;
 
 /// `make mutants`: tests the oracles. Plants each bug of mutants.txt, one at a time, in a copy of
 /// the sources, compiles it, and runs its [Detector]. A bug that survives is a gap in the tests. A
@@ -50,7 +51,7 @@ public final class Mutants {
 
     /// Plants the mutant with the given name, or else those whose names contain it.
     public static void main(String[] args) throws Exception {
-        Path tests = Path.of(System.getProperty("test.dir", "test"));
+        Path tests = TestPaths.dir();
         List<Mutant> all = all(tests);
         Argument name = Argument.of("NAME", args, 0);
         List<Mutant> chosen = all.stream().filter(each -> each.name.equals(name.word())).toList();

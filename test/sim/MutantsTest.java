@@ -8,13 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Checks that the lines which planted bugs replace are still in the sources. A change of such a
 /// line thus fails here, and not only when the bug is planted.
 class MutantsTest {
     @Test
     void everyPlantedBugMatchesTheSourceAndHasATest() throws IOException {
-        Path tests = Path.of(System.getProperty("test.dir"));
+        Path tests = TestPaths.dir();
         List<Mutants.Mutant> all = Mutants.all(tests);
         assertFalse(all.isEmpty());
         for (Mutants.Mutant each : all) {

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 
 /// No two classes need each other to be initialized. Two threads that begin with one each would
 /// wait for ever (JLS 12.4.2). Calls through lambdas, overriding and reflection are not followed.
@@ -33,7 +34,7 @@ class ClassInitializationTest {
 
     @Test void noClassesCanDeadlock() throws IOException {
         assertEquals(List.of(), cycles(
-                Path.of(System.getProperty("test.dir")).resolveSibling("build/classes")));
+                TestPaths.dir().resolveSibling("build/classes")));
     }
 
     @Test void constantOfASubtypeIsFound(@TempDir Path dir) throws IOException {

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import run.TestPaths;
 
 /// Queries do not change a state machine, and only the thread that owns a state machine uses it.
 class MachinesTest {
-    private static final Path CLASSES =
-            Path.of(System.getProperty("test.dir")).resolveSibling("build/classes/swarm");
+    private static final Path CLASSES = TestPaths.dir().resolveSibling("build/classes/swarm");
     /// The queries: the next call to make, and the time of the next step.
     private static final List<String> QUESTIONS = List.of("nextCall", "deadline");
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 
 /// The tree has no findings, and violations that are planted in small classes are found.
 class PurityTest {
@@ -26,7 +27,7 @@ class PurityTest {
             "java.nio.channels.SocketChannel.", "java.nio.channels.ServerSocketChannel.",
             "java.net.http.");
 
-    private static final Path LISTS = Path.of(System.getProperty("test.dir"), "tidy");
+    private static final Path LISTS = TestPaths.dir().resolve("tidy");
 
     @TempDir
     private Path scratch;

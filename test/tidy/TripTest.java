@@ -18,6 +18,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// The tables of calls in src/README.md match the code. Each
 /// line `a.B.c` → `d.E.f` names two existing methods, and the class of the first calls the second,
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class TripTest {
     private static final Pattern LINE = Pattern.compile(
             "(?m)^\\| `([\\w.]+)\\.(\\w+)` → `([\\w.]+)\\.(\\w+)` \\|");
-    private static final Path HERE = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path HERE = TestPaths.dir().getParent();
 
     /// The methods, calls and interfaces of a class and its nested classes.
     private static final class ClassMethods {

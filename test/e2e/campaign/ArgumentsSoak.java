@@ -5,17 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import run.TestPaths;
 
 /// The long programs that are run by hand (`make sim`, `mutants`, `bench` and the others) refuse
 /// invalid arguments.
 class ArgumentsSoak {
-    private static final String ROOT = Path.of(System.getProperty("test.dir")).getParent()
+    private static final String ROOT = TestPaths.dir().getParent()
             .toString();
 
     @ParameterizedTest

@@ -18,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// How `swarm backup` and `swarm restore` treat pipes, terminals and old passphrases, with the
 /// daemon of `BackupFileSlow`.
@@ -32,8 +33,7 @@ class BackupFileSoak {
 
     @Test
     void weakenedPassphraseOfTheThirdReleaseIsNamed() throws IOException {
-        String output = run("echo пароль | LC_ALL=C.UTF-8 swarm restore '" + System.getProperty(
-                "test.dir") + "/golden/state/023258c-passphrases/ascii-locale.backup'");
+        String output = run("echo пароль | LC_ALL=C.UTF-8 swarm restore '" + TestPaths.dir() + "/golden/state/023258c-passphrases/ascii-locale.backup'");
         assertHas("with a weakened passphrase", output);
         assertHas(OPENED, output);
     }
@@ -54,7 +54,7 @@ class BackupFileSoak {
     @Test
     void terminalIsAskedWithoutEchoWhileTheBackupIsPiped() throws IOException {
         String swarm = "'" + Lab.java() + "' -XX:TieredStopAtLevel=1 -jar '"
-                + System.getProperty("swarm.jar") + "' -H " + lab.host();
+                + TestPaths.jar() + "' -H " + lab.host();
         Path file = lab.dir().resolve("typed");
         Path screen = lab.dir().resolve("screen");
         Process terminal = new ProcessBuilder("script", "-qfc", "export LC_ALL=C; " + swarm

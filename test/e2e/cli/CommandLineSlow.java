@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// What the command needs of a real host: its locale, its terminal and other programs.
 class CommandLineSlow {
@@ -70,7 +71,7 @@ class CommandLineSlow {
                     swarm service create --with-registry-auth r.example/a
                     SHELL=bash script -qec "%s -jar %s -H unix:///ü stack <(echo piped)" /dev/null
                     echo status $?
-                    """.formatted(Lab.java(), System.getProperty("swarm.jar")));
+                    """.formatted(Lab.java(), TestPaths.jar()));
             assertEquals("""
                     cannot run `info`: it needs the program docker, which is not on the \
                     PATH; install Docker's client

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 
 /// What a shell that has read `swarm completion` offers for a line.
 class CompletionSlow {
@@ -49,7 +50,7 @@ class CompletionSlow {
         TestEngine.need(CommandResult.run("sh", "-c", "command -v zsh").status() == 0,
                 "this needs zsh");
         Files.writeString(dir.resolve("_swarm"), CommandResult.run(Lab.java(), "-jar",
-                System.getProperty("swarm.jar"), "completion", "zsh").ok().out());
+                TestPaths.jar(), "completion", "zsh").ok().out());
         assertEquals(List.of("service", "service update", "--host unix:///x service update",
                 "join-token manager --rotate"), CommandResult.run("zsh", "-c", ZSH,
                 dir.toString(), "ser", "service up", "--host unix:///x service up",
@@ -66,6 +67,6 @@ class CompletionSlow {
                 COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
                 "$(complete -p swarm | sed 's/.*-F \\([^ ]*\\).*/\\1/')"
                 echo "${COMPREPLY[*]}"
-                """, Lab.java(), System.getProperty("swarm.jar"))).ok().text();
+                """, Lab.java(), TestPaths.jar())).ok().text();
     }
 }

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 import swarm.http.Exchange;
 import swarm.http.Headers;
 import swarm.http.HttpServer;
@@ -35,7 +36,7 @@ import swarm.json.Json;
 /// Two kinds of calls are excluded: those that print times, which Docker's client computes from the
 /// real clock, and those where our output differs.
 class DockerClientSlow {
-    private static final Path GOLDEN = Path.of(System.getProperty("test.dir"), "golden", "cli");
+    private static final Path GOLDEN = TestPaths.dir().resolve("golden", "cli");
     private static final List<String> TOP = List.of("init", "join", "leave", "join-token", "update",
             "ca", "unlock", "unlock-key");
 

@@ -18,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Requests in the style of other clients, and the statuses that Docker 20.10.24
 /// returned for the same bytes.
@@ -118,7 +119,7 @@ class RawClientSlow {
     void pythonsClientDrivesTheSwarm() throws IOException {
         TestEngine.need(CommandResult.run(PYTHON, "-c", "import docker").status() == 0,
                 "this needs Debian's python3-docker");
-        CommandResult.run(PYTHON, System.getProperty("test.dir") + "/e2e/client.py", lab.host(),
+        CommandResult.run(PYTHON, TestPaths.dir() + "/e2e/client.py", lab.host(),
                 "" + Lab.freePort()).ok();
     }
 

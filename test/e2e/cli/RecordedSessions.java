@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import run.TestPaths;
 
 /// Replays sessions that were recorded with Docker's own swarm against our daemons, with the same
 /// client and the same commands, and compares the output.
@@ -27,8 +28,7 @@ import java.util.TreeMap;
 /// A read-only command is repeated until its output is as expected, because states need time to
 /// settle.
 public final class RecordedSessions implements AutoCloseable {
-    private static final Path GOLDEN =
-            Path.of(System.getProperty("test.dir"), "golden", "sessions");
+    private static final Path GOLDEN = TestPaths.dir().resolve("golden", "sessions");
     private static final String CLIENT = "Docker version 28.";
 
     private final List<TestEngine> engines = new ArrayList<>();

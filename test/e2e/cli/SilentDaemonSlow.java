@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 
 /// Commands whose daemon does not answer. They end when the test closes its socket.
 class SilentDaemonSlow {
@@ -38,7 +39,7 @@ class SilentDaemonSlow {
     private Path onTerminal(String words) throws IOException {
         Path screen = Files.createTempFile(dir, "screen", "");
         String command = "'%s' -jar '%s' -H 'unix://%s' %s".formatted(Lab.java(),
-                System.getProperty("swarm.jar"), dir.resolve("s"), words);
+                TestPaths.jar(), dir.resolve("s"), words);
         new ProcessBuilder("script", "-qfc", command, "/dev/null").directory(dir.toFile())
                 .redirectOutput(screen.toFile()).start();
         return screen;

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// A backup that is made under load, lacks a node, or is restored at another address or too early.
 class BackupSoak {
@@ -99,7 +100,7 @@ class BackupSoak {
             String address = "127.0.0.2:" + Lab.freePort();
             restore(fresh, file, "pass", address).ok();
             refused(worker.swarm("join", "--token", token, address), "the swarm has no record of "
-                    + "it; run `java -jar " + System.getProperty("swarm.jar")
+                    + "it; run `java -jar " + TestPaths.jar()
                     + " leave`, then join again");
             assertEquals(node, TestCluster.info(worker).str("NodeID"));
             worker.swarm("leave").ok();

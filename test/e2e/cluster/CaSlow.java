@@ -10,10 +10,10 @@ import e2e.TestCluster;
 import e2e.examples.Document;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// The root certificate is replaced while the swarm runs. Every node gets a certificate from the
 /// new root before the old root is dropped, and no task is interrupted.
@@ -44,7 +44,7 @@ class CaSlow {
     @Test
     void workerLearnsNoKeysAndTheStepsAfterALossReplaceThem() throws IOException {
         String page = Files.readString(
-                Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-security.7"));
+                TestPaths.dir().resolveSibling("man/swarm-security.7"));
         try (TestCluster cluster = TestCluster.of(1, 1)) {
             Lab manager = cluster.node(0);
             Lab worker = cluster.node(1);

@@ -18,6 +18,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// `service wait` and Docker's client against what the containers of a real engine run.
 /// `DeploymentTableTest` has the whole table of deployments.
@@ -118,7 +119,7 @@ class DeploymentSoak {
     }
 
     @Test void pipelineOfTheGuideStopsAtTheStepThatFails() throws IOException {
-        Path page = Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-guide.7");
+        Path page = TestPaths.dir().resolveSibling("man/swarm-guide.7");
         String script = "cd " + lab.dir() + "\n" + Document.plain(Files.readString(page))
                 .replaceFirst("(?s).*deploy.sh :\n.PP\n.EX\n(.*?)\n.EE\n.*", "$1")
                 .replace("busybox", "--no-resolve-image busybox:lab")
@@ -138,7 +139,7 @@ class DeploymentSoak {
             int leader = cluster.leader(0).orElseThrow();
             Lab follower = cluster.node((leader + 1) % 3);
             follower.stop();
-            follower.install(System.getProperty("swarm.jar"));
+            follower.install(TestPaths.jar());
             cluster.start((leader + 1) % 3);
             follower.swarm("service", "create", "--name", "web", "--update-failure-action",
                     "rollback", "--update-monitor", "3s", "x", "sleep", "1d").ok();

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.json.Json;
 
 /// Docker's own swarm on three hosts moves to this program by the steps of the manual, and back.
@@ -217,7 +218,7 @@ class MoveSoak {
                 '%s' -jar '%s' export file < word -H "$DOCKER_HOST" & export=$!
                 until docker service ls | grep -q swarm-export; do kill -0 $export; done
                 kill $export; wait $export
-                """.formatted(Lab.java(), System.getProperty("swarm.jar")));
+                """.formatted(Lab.java(), TestPaths.jar()));
         assertEquals(130, result.status(), result.err());
         assertFalse(Files.exists(dir.resolve("file")));
         assertNoReader();

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// `swarm raft` on managers that do not lead.
 class WatchRaftSoak {
@@ -21,7 +22,7 @@ class WatchRaftSoak {
             Lab second = cluster.node(1);
             Path out = second.dir().resolve("followed");
             Process follow = new ProcessBuilder(Lab.java(), "-XX:TieredStopAtLevel=1", "-jar",
-                    System.getProperty("swarm.jar"), "-H", second.host(), "raft", "log", "-f")
+                    TestPaths.jar(), "-H", second.host(), "raft", "log", "-f")
                     .redirectErrorStream(true).redirectOutput(out.toFile()).start();
             try {
                 Lab.await("the old entries are shown",

@@ -8,11 +8,11 @@ import e2e.compare.Script.Operation;
 import e2e.compare.Script.Step;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// From journals to harms, and from the harms of both swarms to failures.
 class VerdictTest {
@@ -35,7 +35,7 @@ class VerdictTest {
     }
 
     @Test void manualNamesEachDifference() throws IOException {
-        String page = Files.readString(Path.of(System.getProperty("test.dir"), "../man/swarm.1"));
+        String page = Files.readString(TestPaths.dir().resolve("../man/swarm.1"));
         String section = page.split("\\.SH DIFFERENCES")[1].split("\\.SH")[0].replace('\n', ' ');
         for (Verdict.Difference difference : Verdict.Difference.values()) {
             assertTrue(section.contains(difference.words), difference.words);

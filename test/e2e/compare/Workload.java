@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import run.TestPaths;
 import swarm.json.Json;
 
 /// The services of a comparison, and the number of containers that each should have.
@@ -51,7 +52,7 @@ final class Workload implements AutoCloseable {
         Files.createDirectory(SHARED);
         Files.createFile(SHARED.resolve("journal"));
         Files.writeString(SHARED.resolve("word"), "word");
-        Files.copy(Path.of(System.getProperty("test.dir"), "e2e/compare/program.sh"),
+        Files.copy(TestPaths.dir().resolve("e2e/compare/program.sh"),
                 SHARED.resolve("program.sh"));
     }
 

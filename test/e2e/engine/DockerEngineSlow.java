@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 import sim.TestObjects;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
@@ -216,7 +217,7 @@ class DockerEngineSlow {
     @Test
     void everyFieldOfATaskIsAcceptedByARealEngine() throws IOException, JsonException {
         TaskSpec task = RecordCodec.fromBytes(TaskSpec.class, Files.readAllBytes(
-                Path.of(System.getProperty("test.dir"), "golden/engine/everything.json")));
+                TestPaths.dir().resolve("golden/engine/everything.json")));
         String id = created(new EngineCall.ContainerRequest("one", task.container(),
                 Specs.request("one").labels(),
                 task.resources(), task.logDriver(),

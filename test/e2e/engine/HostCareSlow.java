@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// What backups, cleaning jobs and a shutdown do on a host, with a real engine.
 class HostCareSlow {
@@ -106,7 +107,7 @@ class HostCareSlow {
         Path systemctl = Files.writeString(lab.dir().resolve("systemctl"), "echo " + state);
         assertTrue(systemctl.toFile().setExecutable(true));
         lab.shell("PATH=" + lab.dir() + ":$PATH DOCKER_HOST=" + engine.host() + " sh "
-                + System.getProperty("test.dir") + "/../src/install/stop-tasks.sh").ok();
+                + TestPaths.dir() + "/../src/install/stop-tasks.sh").ok();
     }
 
     private static void create(String name, String script, String... flags) throws IOException {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineEvent;
@@ -31,7 +32,7 @@ class StoppedEngineSlow {
         Path dir = TempDirectory.make("swa");
         Path socket = dir.resolve("docker.sock");
         Process systemd = new ProcessBuilder(PYTHON.toString(),
-                System.getProperty("test.dir") + "/e2e/activation.py", socket.toString())
+                TestPaths.dir() + "/e2e/activation.py", socket.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT).start();
         List<EngineEvent> events = new CopyOnWriteArrayList<>();
         Lab.await("systemd listens", () -> Files.exists(socket));

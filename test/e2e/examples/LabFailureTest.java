@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 
 /// What `make lab` leaves when it cannot start. Its Java is a script that logs a line and fails.
 class LabFailureTest {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
 
     @Test
     void labThatFailsIsRemovedAndKeepsItsLogs(@TempDir Path dir) throws IOException {

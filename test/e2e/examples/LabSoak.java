@@ -17,10 +17,11 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Labs of plain processes: one that a script drives, and one that cannot be started.
 class LabSoak {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
 
     private Path scratch;
     private Path place;

@@ -21,12 +21,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import run.TestPaths;
 
 /// Runs the lessons of `examples/lessons` in the lab that `make lab` starts, one after the other,
 /// and compares the output of each command with the lesson. Then the same for the other commands of
 /// the lab, which ends while a node is cut off.
 class LessonsSoak {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
     /// Runs a program where no network namespace can be made.
     private static final String BOUNDED = "unshare --map-root-user sh -c"
             + " 'echo 0 > /proc/sys/user/max_net_namespaces; ";

@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import run.TestPaths;
 
 /// Runs the examples in section 1 of the manual.
 class ManualSoak {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
 
     @TestFactory
     Stream<DynamicTest> commandsWorkAsWritten() throws IOException {

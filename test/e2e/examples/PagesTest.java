@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.core.model.Problem;
 
 /// The kinds of problem, the messages and the tests that the pages name exist in the code.
 class PagesTest {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
 
     @Test void manualListsEachKindOfProblemAndMarksAdvice() throws IOException {
         List<String> kinds = Stream.of(Problem.Kind.values()).map(kind -> kind.of(""))

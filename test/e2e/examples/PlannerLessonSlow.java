@@ -12,11 +12,12 @@ import java.util.Map;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 
 /// Does the lesson about the planner on a copy of its source.
 class PlannerLessonSlow {
     static final String FILE = "a-rule-of-the-planner.md";
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     @Test

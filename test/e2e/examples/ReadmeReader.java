@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import run.TestPaths;
 
 /// Types the commands of README.md, or of the guide, that have a host's prompt. Each must succeed,
 /// and print the output that is shown, if any.
@@ -21,8 +22,7 @@ public record ReadmeReader(String address, Hosts hosts) {
     /// The titles of the guide's recipes that continue the README.
     public static final String REBOOT = "HOSTS WITHOUT AN INSTALLATION";
     public static final String RETIRE = "RETIRE A HOST";
-    private static final Path PAGE =
-            Path.of(System.getProperty("test.dir")).resolveSibling("README.md");
+    private static final Path PAGE = TestPaths.dir().resolveSibling("README.md");
 
     /// Runs a command on a host. Hosts are numbered from 0.
     public interface Hosts {

@@ -14,10 +14,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Runs the commands that README.md tells its readers to type.
 class ReadmeSlow {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
     /// The flags of the lab's JVMs. Without them, its daemons spend half their time compiling.
     static final String JVM_FLAGS =
             String.join(" ", Lab.jvmFlags(ROOT + "/swarm.jar", "daemon.aot"));

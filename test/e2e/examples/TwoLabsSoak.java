@@ -13,11 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Two students on one server, each with a lab from the same copy of the project. The students are
 /// bare user ids, without accounts.
 class TwoLabsSoak {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
     private static final int ANN = 61_001;
     private static final int BOB = 61_002;
     private static final String NODES = "on 1 node ls --format '{{.Hostname}} {{.Status}}'";

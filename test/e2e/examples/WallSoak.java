@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
 import swarm.http.Headers;
@@ -27,7 +28,7 @@ import swarm.http.Timeouts;
 
 /// `examples/Wall.java`, seen in a real browser while its swarm loses the node that it reads.
 class WallSoak {
-    private static final Path WALL = Path.of(System.getProperty("test.dir"))
+    private static final Path WALL = TestPaths.dir()
             .resolveSibling("examples").resolve("Wall.java");
     private static final List<String> MANAGERS = List.of("node1", "node2", "node3");
     private static final String NODE = "{'ID':'n%d','Description':{'Hostname':'node%d'},'Spec':"
@@ -104,7 +105,7 @@ class WallSoak {
 
     private static Process start(String hosts, Path out) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(Lab.java(), "-XX:TieredStopAtLevel=1", "-cp",
-                System.getProperty("swarm.jar"), WALL.toString()).redirectErrorStream(true)
+                TestPaths.jar(), WALL.toString()).redirectErrorStream(true)
                 .redirectOutput(out.toFile());
         builder.environment().put("SWARM_HOST", hosts);
         return builder.start();

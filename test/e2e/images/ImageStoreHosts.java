@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import run.TestPaths;
 
 /// Three nodes on engines with both kinds of image store. All nodes share the loopback interface,
 /// so that they reach one registry. Each image has its version in a label.
@@ -20,7 +21,7 @@ abstract class ImageStoreHosts {
     static final int CLASSIC = 1;
     /// The two others are managers. It has the classic store.
     static final int WORKER = 2;
-    private static final String SCRIPT = System.getProperty("test.dir") + "/e2e/engine.sh";
+    private static final String SCRIPT = TestPaths.dir() + "/e2e/engine.sh";
 
     static final List<Path> ENGINES = new ArrayList<>();
     static final List<Lab> NODES = new ArrayList<>();

@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 
 /// The jar, the launcher and the installation that `make` promises.
 class BuildSlow {
-    static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
-    static final String JAR = System.getProperty("swarm.jar");
+    static final Path ROOT = TestPaths.dir().getParent();
+    static final String JAR = TestPaths.jar();
 
     @TempDir
     private Path scratch;

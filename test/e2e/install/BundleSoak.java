@@ -13,11 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// The archive of `make bundle` on a host that has a shell and the C library, and no Java; in
 /// a path with a space; and on an old processor.
 class BundleSoak {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
     private static final long ARCHIVE_BYTES_MAX = 45_000_000;
 
     /// Unpacks the archive `$1` in the current directory, adds busybox and the libraries that the

@@ -10,10 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import run.TestPaths;
 
 /// A host with Debian 13 and systemd (`debian.sh`), which keeps its files in `dir`.
 record DebianHost(TestNetwork net, int number, Path dir) {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
     private static final String SCRIPT = ROOT.resolve("test/e2e/debian.sh").toString();
     /// The hosts have no registry.
     private static final String IMAGE = """

@@ -24,13 +24,13 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import run.TestPaths;
 
 /// Types the recipes of swarm-guide(7) on one site of Debian hosts, and compares their output with
 /// the page. Only addresses and tokens are replaced. Each test leaves the site for the next one.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GuideSoak {
-    static final Path PAGE =
-            Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-guide.7");
+    static final Path PAGE = TestPaths.dir().resolveSibling("man/swarm-guide.7");
     /// The title of the recipe by which the hosts are installed.
     static final String BUNDLE = "HOSTS WITHOUT JAVA";
     private static final Path TRAEFIK = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME",

@@ -9,10 +9,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// An installed swarm on a host that systemd has started (`systemd.sh`).
 class InstallSlow {
-    static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    static final Path ROOT = TestPaths.dir().getParent();
     static final String JDK = System.getProperty("java.home");
     /// What an administrator does first. The unit's daemon does not see the shell's variables.
     private static final String INSTALL = """

@@ -5,6 +5,7 @@ import static e2e.install.InstallSlow.runAfter;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// `java -jar swarm.jar install` and `uninstall`, on a host with systemd (`systemd.sh`).
 class JarInstallSoak {
@@ -20,7 +21,7 @@ class JarInstallSoak {
             main() { systemctl show --property=MainPID --value swarm; }
             files() { find /usr/local -type f -printf '%%p %%i %%s %%T@\\n' | sort; }
             refused() { if "$@" 2> refusal; then exit 1; fi; cat refusal; }
-            """.formatted(JDK, System.getProperty("swarm.jar"));
+            """.formatted(JDK, TestPaths.jar());
     private static final String INSTALLED = """
             echo SWARM_ENGINE=process > /etc/default/swarm
             java -jar swarm.jar install

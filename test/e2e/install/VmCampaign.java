@@ -14,11 +14,12 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
+import run.TestPaths;
 
 /// `make e2e KIND=vm`: the README, a loss of power, and the guide's recipe for WireGuard, on two
 /// emulated hosts with Debian's kernel (`vm.sh`). What the pages say of node3 is left out.
 public final class VmCampaign {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
     private static final List<Integer> NODES = List.of(1, 2);
     private static final List<String> ADDRESSES = List.of("10.77.0.1", "10.77.0.2");
     /// Emulation is ten times slower, or more.
@@ -53,7 +54,7 @@ public final class VmCampaign {
     }
 
     private void playReadme() throws IOException {
-        script("disk", System.getProperty("swarm.jar"), ROOT + "/examples/stack.yml").ok();
+        script("disk", TestPaths.jar(), ROOT + "/examples/stack.yml").ok();
         boot();
         onBoth("docker import busybox.tar busybox; java -jar swarm.jar install");
         new ReadmeReader(ADDRESSES.getFirst(), hosts).type(ReadmeReader.session("Three hosts")

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// The status names the settings of a host that stop traffic, and their remedies work.
 class HostSlow extends RoutedHosts {
@@ -23,7 +24,7 @@ class HostSlow extends RoutedHosts {
 
     @Order(1)
     @Test void taskReachesItsHostWithTheRuleOfTheGuide() throws IOException {
-        Path guide = Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-guide.7");
+        Path guide = TestPaths.dir().resolveSibling("man/swarm-guide.7");
         String rule = Files.readString(guide).replace("\\-", "-")
                 .replaceFirst("(?s).*(iptables -I INPUT -i br-vx[^\n]*).*", "$1");
         String ask = "timeout 2 nc host.docker.internal 5432";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import run.TestPaths;
 import swarm.json.Json;
 
 /// Names on two hosts with engines, whose setting `dns` has two servers of `names.py`. The service
@@ -28,8 +29,7 @@ import swarm.json.Json;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NamesSlow {
     private static final String PYTHON = "/usr/bin/python3";
-    private static final String SCRIPT =
-            Path.of(System.getProperty("test.dir"), "e2e", "names.py").toString();
+    private static final String SCRIPT = TestPaths.dir().resolve("e2e", "names.py").toString();
     private static final String GATEWAY = "10.50.0.1";
     private static final String ENGINE = "127.0.0.11:53";
     private static final String PATIENT = "" + Lab.PATIENCE_S;

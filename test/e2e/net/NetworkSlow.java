@@ -11,11 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Networks of the swarm in a real engine, used with Docker's own client.
 class NetworkSlow {
-    private static final Path EXAMPLE =
-            Path.of(System.getProperty("test.dir")).resolveSibling("examples/stack.yml");
+    private static final Path EXAMPLE = TestPaths.dir().resolveSibling("examples/stack.yml");
     private static final String BRIDGES = "label=com.docker.swarm.network";
 
     @Test

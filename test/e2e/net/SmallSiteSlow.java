@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import e2e.Lab;
 import e2e.TestNetwork;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// What a small site does with ports, networks, images and the autolock.
 class SmallSiteSlow extends SmallSiteHosts {
@@ -40,7 +40,7 @@ class SmallSiteSlow extends SmallSiteHosts {
     @Test void pulledImageComesFromAWorkerWhenTheRegistryNoLongerGivesIt() throws IOException {
         List<String> command = new ArrayList<>(net.on(1));
         command.addAll(List.of("python3", "-S",
-                Path.of(System.getProperty("test.dir"), "e2e", "registry.py").toString()));
+                TestPaths.dir().resolve("e2e", "registry.py").toString()));
         Process registry = new ProcessBuilder(command).start();
         String image = "127.0.0.1:5000/app:1@" + registry.inputReader().readLine();
         try {

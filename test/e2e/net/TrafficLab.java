@@ -8,11 +8,11 @@ import e2e.TestCluster;
 import e2e.TestEngine;
 import e2e.TestNetwork;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import run.TestPaths;
 
 /// A swarm on hosts with engines, a client that is not in it, and services that show who asks.
 /// Their tasks serve a page on port 80, and return the bytes that they get on port 81.
@@ -20,7 +20,7 @@ public final class TrafficLab implements AutoCloseable {
     public static final String CLIENT = "10.77.0.200";
     /// The command of `peer.py`.
     static final String PEER = "/usr/bin/python3 -S "
-            + Path.of(System.getProperty("test.dir"), "e2e", "peer.py") + " ";
+            + TestPaths.dir().resolve("e2e", "peer.py") + " ";
 
     private static final String SERVE = """
             mkdir -p /www/cgi-bin; hostname >/www/index.html

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// For input that it cannot use, a daemon prints one clear sentence and ends with a status other
 /// than 0. Existing data stays unchanged. F05, F08.
@@ -119,7 +120,7 @@ class BadInputSlow {
         TestEngine.need(ROOT, "being somebody else needs root");
         try (Lab lab = Lab.ofProcesses().start()) {
             CommandResult.run("chmod", "755", lab.dir().toString()).ok();
-            assertRefused(byNobody(List.of(Lab.java(), "-jar", System.getProperty("swarm.jar"),
+            assertRefused(byNobody(List.of(Lab.java(), "-jar", TestPaths.jar(),
                     "--host", lab.host(), "node", "ls")), "Cannot connect to the swarm daemon at "
                     + lab.host() + ": permission denied.");
         }
@@ -349,7 +350,7 @@ class BadInputSlow {
     /// The command line of a daemon. `timeout` ends a daemon that does not end by
     /// itself, with status 124.
     private static List<String> command(List<String> flags) {
-        String jar = System.getProperty("swarm.jar");
+        String jar = TestPaths.jar();
         return Stream.of(List.of("timeout", "" + Lab.PATIENCE_S, Lab.java()),
                 Lab.jvmFlags(jar, "daemon.aot"), List.of("-jar", jar, "daemon"), flags)
                 .flatMap(List::stream).toList();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 import swarm.core.agent.ContainerLabels;
 import swarm.http.ByteStream;
 import swarm.http.Endpoint;
@@ -30,7 +31,7 @@ import swarm.node.exec.ContainerServer;
 /// connections, as behind a NAT. Each host has an engine of its own.
 class ExecSlow {
     static final int WORKER = 2;
-    private static final Path TERMINAL = Path.of(System.getProperty("test.dir"), "e2e/terminal.py");
+    private static final Path TERMINAL = TestPaths.dir().resolve("e2e/terminal.py");
 
     static final String ROWS = "sh -c 'echo row; sleep 1d'";
 

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// A daemon keeps working when a package manager changes its JDK. The daemon is started without
 /// the launchers' flags, and has done nothing before the change.
@@ -28,7 +29,7 @@ class JdkUpdateSlow {
     static void assertWorksAfter(String change) throws IOException {
         try (Lab lab = Lab.ofProcesses(); Lab other = Lab.ofProcesses()) {
             lab.startProgram(List.of(copyJdk(lab), "-XX:TieredStopAtLevel=1", "-jar",
-                    System.getProperty("swarm.jar"), "daemon"));
+                    TestPaths.jar(), "daemon"));
             lab.shell("cd \"$TMPDIR\"\n" + change).ok();
 
             lab.init();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.http.Endpoint;
 import swarm.json.Json;
 
@@ -24,8 +25,7 @@ import swarm.json.Json;
 ///
 /// Needs the programs of Debian's package `prometheus`, not its service.
 class PrometheusSoak {
-    private static final Path RULES =
-            Path.of(System.getProperty("test.dir")).resolveSibling("examples/alerts.yml");
+    private static final Path RULES = TestPaths.dir().resolveSibling("examples/alerts.yml");
     private static final String SETTINGS = """
             global: {scrape_interval: 1s, evaluation_interval: 1s}
             rule_files: [alerts.yml]

@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// swarm-state(5) lists the files that a node creates, with the correct permissions.
 class StateListSlow {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
     private static final Pattern ROW = Pattern.compile("(?m)^([\\w./, \\\\-]+)\\|T\\{$");
 
     @Test

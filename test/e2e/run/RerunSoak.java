@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import run.TestPaths;
 
 /// How a test run treats tests that fail once. Planted tests are compiled into a scratch directory
 /// and run as `make e2e` and `make test` run theirs.
@@ -128,7 +129,7 @@ class RerunSoak {
         assertEquals(0, ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.out,
                 "-proc:none", "-cp", path, "-d", classes.toString(), source.toString()));
         List<String> command = new ArrayList<>(List.of(Lab.java(), "-XX:TieredStopAtLevel=1",
-                "-cp", path, "-Dcalls=" + scratch, "-Dtest.dir=" + System.getProperty("test.dir"),
+                "-cp", path, "-Dcalls=" + scratch, "-Dtest.dir=" + TestPaths.dir(),
                 "run.Run", length));
         command.addAll(List.of(more));
         return CommandResult.run(Map.of("SWARM_TEST_REQUIRED", "1"), command);

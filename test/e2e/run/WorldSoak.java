@@ -19,11 +19,12 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 
 /// The promises of `test/run/world.sh`: its commands see nothing of the machine, and nothing of
 /// them is left. The tree that stays visible is a scratch directory below /tmp.
 class WorldSoak {
-    private static final Path SCRIPT = Path.of(System.getProperty("test.dir"), "run", "world.sh");
+    private static final Path SCRIPT = TestPaths.dir().resolve("run", "world.sh");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir

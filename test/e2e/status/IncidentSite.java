@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import run.Recording;
+import run.TestPaths;
 import swarm.cli.LabEnvironment;
 import swarm.json.Json;
 
@@ -26,7 +27,7 @@ import swarm.json.Json;
 final class IncidentSite implements AutoCloseable {
     private static final String PROGRAM = "java -jar swarm.jar";
     private static final Pattern COMMAND = Pattern.compile("`([^`]+)`");
-    private static final Path JAR = Path.of(System.getProperty("swarm.jar"));
+    private static final Path JAR = Path.of(TestPaths.jar());
 
     final TestCluster cluster;
     /// What the operator has seen and typed in the present incident.
@@ -171,7 +172,7 @@ final class IncidentSite implements AutoCloseable {
 
     /// The masked parts have moved the line breaks, so those do not count.
     private static void compare(String name, String text) throws IOException {
-        String recorded = Files.readString(Path.of(System.getProperty("test.dir"), "golden", name));
+        String recorded = Files.readString(TestPaths.dir().resolve("golden", name));
         Recording.assertSame(name, unwrapped(recorded).equals(unwrapped(text)) ? recorded : text);
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.json.Json;
 
 /// A swarm with its user's root certificates, and with a node of the last release.
@@ -63,7 +64,7 @@ final class CustomRootSoak {
             Lab lab = cluster.node(0);
             Lab old = cluster.node(1);
             lab.stop();
-            lab.install(System.getProperty("swarm.jar"));
+            lab.install(TestPaths.jar());
             cluster.start(0);
             Lab.await("the upgraded manager leads", () -> {
                 int leader = cluster.leader(0).orElse(-1);

@@ -13,13 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// An upgrade by `cp new.jar swarm.jar`: the file that running daemons were started from has other
 /// bytes from then on.
 class JarSoak {
     /// Three managers that run from a copy of the jar, which is then overwritten in place.
     private static TestCluster overwritten() throws IOException {
-        String built = System.getProperty("swarm.jar");
+        String built = TestPaths.jar();
         Path dir = TempDirectory.make("swj");
         Path copy = Files.copy(Path.of(built), dir.resolve("swarm.jar"));
         try {

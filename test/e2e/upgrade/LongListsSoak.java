@@ -3,6 +3,7 @@ package e2e.upgrade;
 import e2e.TestCluster;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Lists that fit into no frame, and lists between managers of this and the last release.
 class LongListsSoak {
@@ -33,7 +34,7 @@ class LongListsSoak {
 
     private static void upgrade(TestCluster cluster, int node) throws IOException {
         cluster.node(node).stop();
-        cluster.node(node).install(System.getProperty("swarm.jar"));
+        cluster.node(node).install(TestPaths.jar());
         cluster.start(node);
     }
 }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// A client that was written against `swarm.json` and `swarm.http` of a release runs with this jar.
 class OldClientSlow {
@@ -29,7 +30,7 @@ class OldClientSlow {
                     !lab.swarm("service", "ps", "-q", "web").ok().text().isEmpty());
             Path out = lab.dir().resolve("wall.out");
             ProcessBuilder builder = new ProcessBuilder(Lab.java(), "-XX:TieredStopAtLevel=1",
-                    "-cp", System.getProperty("swarm.jar"),
+                    "-cp", TestPaths.jar(),
                     Files.writeString(lab.dir().resolve("Wall.java"), source).toString());
             builder.environment().put("SWARM_HOST", lab.host());
             Process wall = builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();

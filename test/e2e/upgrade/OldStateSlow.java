@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
@@ -30,8 +31,7 @@ class OldStateSlow {
     private static final String ORIGIN_PASSPHRASE = "grüße aus 0.9.0";
     private static final String PAUSED = "1c819a71-paused";
     private static final String PAUSED_PASSPHRASE = "grüße aus 0.10.0";
-    static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
-            .resolve("golden/state");
+    static final Path GOLDEN = TestPaths.dir().resolve("golden/state");
 
     @Test
     void stoppedNodeOfTheFirstReleaseContinues() throws IOException {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import run.TestPaths;
 
 /// The program of an earlier release. It is built from the repository's history, and kept by its
 /// commit in the cache that has JUnit.
@@ -14,7 +15,7 @@ public final class ReleasedJar {
     /// The commit of the last release, from which the gate upgrades.
     public static final String LAST = "1c819a71";
 
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
     private static final String GIT = "git -c safe.directory='*' -C '" + ROOT + "'";
     /// The flags halve the compiler's processor time, and shorten each start of the program.
     private static final String BUILD = """

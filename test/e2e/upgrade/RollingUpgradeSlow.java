@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import run.TestPaths;
 import swarm.Program;
 
 /// Managers of the last release are upgraded one by one, and taken back half way after an update.
@@ -106,7 +107,7 @@ class RollingUpgradeSlow extends StackHosts {
     /// Starts a client that requests pages of all hosts and keeps a connection to each busy.
     private Process startLoad() throws IOException {
         List<String> command = new ArrayList<>(net.addStranger(TrafficLab.CLIENT));
-        command.addAll(List.of("python3", "-S", System.getProperty("test.dir") + "/e2e/peer.py",
+        command.addAll(List.of("python3", "-S", TestPaths.dir() + "/e2e/peer.py",
                 "load", "8010", net.address(0), net.address(1), net.address(2)));
         Process load = new ProcessBuilder(command).redirectErrorStream(true).start();
         assertEquals("begun", load.inputReader().readLine());

@@ -9,6 +9,7 @@ import e2e.TestEngine;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Version 0.7.0 keeps secrets in `/dev/shm`, which a container with `--ipc=host` can read, and
 /// 0.8.0 in the state directory. The upgrade takes them from there, and their tasks run on.
@@ -72,7 +73,7 @@ class SecretsUpgradeSoak {
     }
 
     private static void restartInThisVersion(Lab lab) throws IOException {
-        restart(lab, System.getProperty("swarm.jar"));
+        restart(lab, TestPaths.jar());
     }
 
     private static void restart(Lab lab, String jar) throws IOException {

@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import run.TestPaths;
 import swarm.json.Json;
 
 /// Managers of an earlier release, each with an engine, and a stack with a network, a secret and
 /// two published ports: one serves the secret, the next returns what it receives.
 abstract class StackHosts {
-    static final String THIS = System.getProperty("swarm.jar");
+    static final String THIS = TestPaths.jar();
     static final int HOSTS = 3;
     /// The names of the network and the service end with a parameter, which is in the ports too.
     private static final String STACK = """

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import run.TestPaths;
 
 /// A swarm of an earlier release becomes one of this version node by node, while clients write and
 /// tasks run as processes. `RollingUpgradeSlow` does the same with containers.
 class UpgradeSoak {
-    private static final String THIS = System.getProperty("swarm.jar");
+    private static final String THIS = TestPaths.jar();
     private static final int MANAGERS = 3;
     private static final String WAY_OUT = "Upgrade the swarm to 0.10.0 first";
 

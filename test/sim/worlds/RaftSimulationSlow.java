@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Runs whole clusters through periods of faults, seed by seed; `make sim` gives each ten minutes.
 /// `make sim SEED=… N=1` repeats a seed that fails. It is then added to seeds.txt with its story.
@@ -23,7 +24,7 @@ final class RaftSimulationSlow {
     }
 
     @Test void everythingHoldsInSeedsThatOnceFailed() throws IOException {
-        Path file = Path.of(System.getProperty("test.dir", "test"), "sim", "seeds.txt");
+        Path file = TestPaths.dir().resolve("sim", "seeds.txt");
         Files.readAllLines(file).stream().filter(line -> !line.startsWith("#") && !line.isBlank())
                 .forEach(line -> run(Long.parseLong(line.split(" ")[0]), 600));
     }

@@ -1,10 +1,10 @@
 package sim.worlds;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import run.TestPaths;
 import sim.Io;
 import sim.oracles.Workload;
 import swarm.json.Json;
@@ -23,7 +23,7 @@ final class RandomSpecs {
     private static final String NOT_DRAWN =
             ".*( \\||GenericResources|\\.(Args|Mounts|StopGracePeriod|RestartPolicy|Placement) ).*";
     private static final List<String> FIELDS = Io.call(() -> Files.readAllLines(
-            Path.of(System.getProperty("test.dir", "test"), "golden/api/fields.txt"))).stream()
+            TestPaths.dir().resolve("golden/api/fields.txt"))).stream()
             .filter(line -> line.startsWith("TaskTemplate.") && !line.matches(NOT_DRAWN)).toList();
 
     private final RandomGenerator random;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import run.TestPaths;
 
 /// Reads the files of `test/golden/der`.
 final class GoldenFiles {
@@ -11,7 +12,7 @@ final class GoldenFiles {
     }
 
     static String text(String name) throws IOException {
-        Path tests = Path.of(System.getProperty("test.dir", "test"));
+        Path tests = TestPaths.dir();
         return Files.readString(tests.resolve("golden/der").resolve(name));
     }
 

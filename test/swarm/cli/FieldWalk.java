@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import run.TestPaths;
 import swarm.cli.command.Api;
 import swarm.cli.command.Environment;
 import swarm.cli.command.SpecPatch;
@@ -24,7 +25,7 @@ import swarm.json.Json;
 /// its effect if Docker stores it, and a label `swarm.*` never has. On Linux a mount's
 /// `Consistency` has none anywhere.
 public final class FieldWalk {
-    static final Path TEST = Path.of(System.getProperty("test.dir", "test"));
+    static final Path TEST = TestPaths.dir();
     static final Map<String, String> LABELS = new TreeMap<>(Map.of("swarm.data", "shared",
             "swarm.data-wait", "forever", "swarm.devices", "/dev/null", "swarm.privileged", "true",
             "swarm.publish-addr", "loopback", "swarm.shm-size", "1g"));

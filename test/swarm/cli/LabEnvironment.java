@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import run.TestPaths;
 import swarm.cli.command.Environment;
 import swarm.cli.command.GlobalFlags;
 import swarm.cli.host.HostEnvironment;
@@ -100,7 +101,7 @@ public final class LabEnvironment implements InvocationHandler {
                 case "onInterrupt" -> null;
                 case "deferInterrupt" -> (BooleanSupplier) () -> false;
                 case "hints" -> Invocation.ofClassPath(
-                        variables.getOrDefault(JAR_NAME, System.getProperty("swarm.jar")))
+                        variables.getOrDefault(JAR_NAME, TestPaths.jar()))
                         .forRoot(Map.of());
                 default -> method.isDefault() ? InvocationHandler.invokeDefault(proxy, method, args)
                         : method.invoke(host, args);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import run.TestPaths;
 import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.GlobalFlags;
@@ -27,8 +28,7 @@ import swarm.core.api.Route;
 /// Everything that a release offered exists in every later one: the commands, flags, routes, fields
 /// and bodies in `golden/released.txt`.
 class ReleasedFlagsTest {
-    private static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"))
-            .resolve("golden");
+    private static final Path GOLDEN = TestPaths.dir().resolve("golden");
 
     /// Returns the entries of one type, each as a list of its words.
     private static List<List<String>> entries(String kind) throws IOException {

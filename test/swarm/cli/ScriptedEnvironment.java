@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import run.TestPaths;
 import swarm.cli.command.Api;
 import swarm.cli.command.CommandException;
 import swarm.cli.command.Environment;
@@ -32,7 +33,7 @@ import swarm.json.JsonException;
 /// An environment in memory: a daemon with prepared replies, a clock that moves only during pauses,
 /// and a record of everything that was printed and sent.
 final class ScriptedEnvironment implements Environment {
-    static final Path GOLDEN = Path.of(System.getProperty("test.dir", "test"), "golden", "cli");
+    static final Path GOLDEN = TestPaths.dir().resolve("golden", "cli");
 
     /// The replies, by `METHOD path` before escaping.
     private final Map<String, Json.Obj> answers = new LinkedHashMap<>();

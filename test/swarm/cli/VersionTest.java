@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.Program;
 import swarm.core.api.SystemInfo;
 import swarm.json.Json;
@@ -32,7 +33,7 @@ class VersionTest {
 
     @Test
     void pagesShowIt() throws IOException {
-        Path tests = Path.of(System.getProperty("test.dir", "test"));
+        Path tests = TestPaths.dir();
         String page = Files.readString(tests.resolveSibling("man/swarm.1"));
         assertEquals(List.of(Program.VERSION), Pattern.compile("swarm (\\d[\\d.]*\\d)")
                 .matcher(page).results().map(found -> found.group(1)).distinct().toList());

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.http.Headers;
 
 /// Compares the exported packages with `golden/public-members.txt`. Each type, supertype and public
@@ -22,7 +23,7 @@ import swarm.http.Headers;
 class PublicMembersTest {
     @Test
     void noPublicMemberIsRemovedAndNewOnesAreRecorded() throws Exception {
-        List<String> recorded = Files.readAllLines(Path.of(System.getProperty("test.dir", "test"),
+        List<String> recorded = Files.readAllLines(TestPaths.dir().resolve(
                 "golden/public-members.txt"));
         TreeSet<String> present = members();
         assertEquals(List.of(), recorded.stream()

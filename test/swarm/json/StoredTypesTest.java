@@ -13,10 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 
 /// Nodes of every release so far can read what this release stores and sends, and the reverse.
 class StoredTypesTest {
-    private static final Path TESTS = Path.of(System.getProperty("test.dir", "test"));
+    private static final Path TESTS = TestPaths.dir();
     private static final Pattern READ =
             Pattern.compile("(?:RecordCodec\\.fromBytes|FirstRelease\\.read)\\(\\s*"
                     + "([A-Za-z.]+)\\.class");

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import run.TestPaths;
 
 /// Templates print the same as in Docker's client, are rejected where it rejects them, and need
 /// a bounded amount of work.
@@ -34,7 +35,7 @@ class TemplateTest {
 
     @Test
     void everyTemplatePrintsWhatDockerPrints() throws IOException {
-        Path golden = Path.of(System.getProperty("test.dir", "test"), "golden/template/docker.txt");
+        Path golden = TestPaths.dir().resolve("golden/template/docker.txt");
         Json.Obj row = Json.obj().with("Current", true).with("Error", "").with("Name", "default");
         ArrayList<Executable> checks = new ArrayList<>();
         for (String call : Files.readString(golden).split("(?m)^\\$ ")) {

@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 import swarm.core.model.Cluster;
 import swarm.io.disk.StateDir;
 
 /// A join writes its files in the order of the table in swarm-state(5).
 class JoinFilesSlow {
-    private static final Path PAGE =
-            Path.of(System.getProperty("test.dir")).resolveSibling("man/swarm-state.5");
+    private static final Path PAGE = TestPaths.dir().resolveSibling("man/swarm-state.5");
 
     @Test void workerAndManagerWriteTheFilesOfTheManual(@TempDir Path dir)
             throws IOException, InterruptedException {

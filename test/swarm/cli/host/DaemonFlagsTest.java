@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import run.TestPaths;
 
 /// The flags with which the installed script and `init` start a JVM.
 class DaemonFlagsTest {
-    private static final Path ROOT = Path.of(System.getProperty("test.dir")).getParent();
+    private static final Path ROOT = TestPaths.dir().getParent();
 
     /// The later JDK is a script that prints its arguments, and passes them on with other names.
     @Test

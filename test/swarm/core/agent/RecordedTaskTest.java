@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import run.Recording;
+import run.TestPaths;
 import sim.TestObjects;
 import sim.worlds.AgentWorld;
 import swarm.core.engine.EngineAnswer;
@@ -28,7 +29,7 @@ class RecordedTaskTest {
     void taskMatchesItsRecording() throws IOException {
         world.run(1_000);
         world.host("n1").observer = this::record;
-        Path file = Path.of(System.getProperty("test.dir"), "golden", NAME);
+        Path file = TestPaths.dir().resolve("golden", NAME);
         for (String line : Files.readAllLines(file)) {
             if (!line.startsWith("  ")) {
                 lines.add(line);

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import run.Fuzz;
+import run.TestPaths;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
@@ -22,8 +23,7 @@ import swarm.json.JsonException;
 /// `golden/api/fields.txt`. Each is accepted and shown as given, or refused with a message about a
 /// field that is not supported.
 final class FieldsTest {
-    private static final Path TABLE = Path.of(System.getProperty("test.dir", "test"))
-            .resolve("golden/api/fields.txt");
+    private static final Path TABLE = TestPaths.dir().resolve("golden/api/fields.txt");
     private static final int FIELDS_MAX = 5;
     private static final int SPECS_PER_SWARM = 50;
 

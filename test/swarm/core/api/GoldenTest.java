@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import run.Recording;
+import run.TestPaths;
 import swarm.core.model.TaskState;
 import swarm.json.Json;
 import swarm.json.JsonException;
@@ -23,8 +24,7 @@ import swarm.json.JsonException;
 /// `x`, `TT` a template with an image. Filters are written as plain JSON. The responses were made
 /// from those of Docker 20.10.
 final class GoldenTest {
-    private static final Path FOLDER = Path.of(System.getProperty("test.dir", "test"))
-            .resolve("golden/api");
+    private static final Path FOLDER = TestPaths.dir().resolve("golden/api");
     private static final Pattern REFERENCE = Pattern.compile("@((?:secret|config):[a-z0-9]+)");
     private static final String TEMPLATE =
             "\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"alpine\"}}";

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import sim.SimEngine;
 import swarm.core.agent.Agent;
 import swarm.core.agent.AgentConfig;
@@ -38,8 +39,7 @@ import swarm.json.JsonException;
 /// Checks the worked example of src/README.md: the request shown there, given to a manager with
 /// a real agent and a simulated engine, produces the log entries shown there, except for ids.
 final class ExampleTest {
-    private static final Path README =
-            Path.of(System.getProperty("test.dir")).getParent().resolve("src/README.md");
+    private static final Path README = TestPaths.dir().getParent().resolve("src/README.md");
     private static final String REQUEST = "POST /services/create ";
     private final SingleManager singleManager = new SingleManager(10_000);
     private final SimEngine engine = new SimEngine(new Random(1));

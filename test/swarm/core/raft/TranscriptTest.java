@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import run.Recording;
+import run.TestPaths;
 
 /// Compares the conversations in golden/raft word by word. Lines that begin with `>` are commands,
 /// lines that begin with two blanks are their effects, and all other lines are notes for the
 /// reader. Positions are written (index, term).
 final class TranscriptTest {
-    private static final Path FOLDER =
-            Path.of(System.getProperty("test.dir", "test"), "golden", "raft");
+    private static final Path FOLDER = TestPaths.dir().resolve("golden", "raft");
 
     @Test void transcriptsMatch() throws IOException {
         try (Stream<Path> files = Files.list(FOLDER)) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import sim.SimDisk;
 import swarm.core.raft.Entry;
 import swarm.core.raft.HardState;
@@ -27,7 +28,7 @@ class ManualTest {
             "hello".getBytes(StandardCharsets.US_ASCII));
 
     private static List<String> page() throws IOException {
-        Path tests = Path.of(System.getProperty("test.dir", "test"));
+        Path tests = TestPaths.dir();
         return Files.readAllLines(tests.resolveSibling("man").resolve("swarm-state.5"));
     }
 

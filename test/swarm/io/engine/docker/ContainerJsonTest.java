@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import run.TestPaths;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -30,8 +31,7 @@ import swarm.json.RecordCodec;
 /// Containers in Docker's JSON. `test/golden/engine` has a task's spec that uses every field, and
 /// the request with which Docker's own executor would create its container.
 class ContainerJsonTest {
-    private static final Path GOLDEN =
-            Path.of(System.getProperty("test.dir")).resolve("golden/engine");
+    private static final Path GOLDEN = TestPaths.dir().resolve("golden/engine");
 
     @Test
     void everyFieldOfATaskIsPassedToTheContainer() throws IOException, JsonException {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import run.TestPaths;
 
 /// Compares the members that this package reads with those in an engine's answers. A member that an
 /// engine lacks reads as empty, so nothing else would notice.
@@ -17,8 +18,7 @@ import java.util.stream.Stream;
 /// The reads are found in the source, as chains such as `.obj("State").num("Pid")`. A chain must
 /// end a path of some answer; which answer the code reads is not known here.
 public final class EngineFields {
-    public static final Path RECORDED =
-            Path.of(System.getProperty("test.dir", "test"), "golden", "engine");
+    public static final Path RECORDED = TestPaths.dir().resolve("golden", "engine");
     private static final Pattern CHAIN =
             Pattern.compile("(?:\\s*\\.(?:str|obj|arr|num|bool|find)\\(\"\\w+\"\\))+");
     /// They read files and requests.
