@@ -14,7 +14,7 @@ import swarm.json.RecordCodec;
 /// Decides which image an update runs if no registry answers for the service's tag. `spec` is the
 /// new spec as the client has sent it. The times of the service take no part.
 ///
-/// Source: swarm-service(1), IMAGES. Departs: Docker records no digest for a build, so each of its
+/// Source: swarm-images(7). Departs: Docker records no digest for a build, so each of its
 /// nodes runs whatever has the tag there.
 public record ImageChoice(Service service, Json.Obj spec) {
     /// The label in which `docker stack deploy` keeps the image as the stack's file names it.
