@@ -29,7 +29,8 @@ public final class SettingFlags {
                     .sets("Spec.Orchestration.PinVolumes"),
             flag("snapshot-interval", UINT, "Log entries between snapshots (default 10000)")
                     .sets("Spec.Raft.SnapshotInterval"),
-            flag("task-history-limit", INT, "How many old tasks of a slot to keep (default 5)")
+            flag("task-history-limit", INT,
+                    "Tasks to keep per slot, including the present one (default 5)")
                     .sets("Spec.Orchestration.TaskHistoryRetentionLimit"));
 
     private SettingFlags() {
