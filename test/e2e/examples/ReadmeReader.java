@@ -23,6 +23,7 @@ public record ReadmeReader(String address, Hosts hosts) {
     public static final String REBOOT = "HOSTS WITHOUT AN INSTALLATION";
     public static final String RETIRE = "RETIRE A HOST";
     private static final Path PAGE = TestPaths.dir().resolveSibling("README.md");
+    private static final Pattern TOKEN = Pattern.compile("SWMTKN-1-\\w+-\\w+");
 
     /// Runs a command on a host. Hosts are numbered from 0.
     public interface Hosts {
@@ -52,8 +53,9 @@ public record ReadmeReader(String address, Hosts hosts) {
                     step.command().replace("TOKEN", token.get()).replace("192.168.1.10", address);
             String printed = step.perform(() -> {
                 CommandResult result = hosts.run(step.host(), command).ok();
-                if (result.out().startsWith("SWMTKN")) {
-                    token.set(result.text());
+                Matcher shown = TOKEN.matcher(result.out());
+                if (shown.find()) {
+                    token.set(shown.group());
                 }
                 return new CommandResult(result.command(), 0,
                         step.printed().isEmpty() ? "" : result.out(), "", result.ms());

@@ -36,6 +36,9 @@ class ReadmeSlow {
             }
             ReadmeReader reader = new ReadmeReader("127.0.0.1",
                     (host, command) -> onLoopback(labs.get(host), host + 1, command));
+            tryFirstExample(reader);
+            second.swarm("leave", "--force").ok();
+            first.swarm("leave", "--force").ok();
             reader.type(ReadmeReader.session("Three hosts"));
             Lab.await("the stack answers on the third host", () -> CommandResult.run("busybox",
                     "wget", "-qO-", "http://127.0.0.3:8080").text().matches("[0-9a-f]{12}"));
@@ -47,6 +50,14 @@ class ReadmeSlow {
                     first.swarm("node", "ls", "--format", "{{.Hostname}}").ok().lines());
             second.swarm("leave", "--force").ok();
         }
+    }
+
+    /// The engine has no registry, so the web server of busybox stands for nginx.
+    private static void tryFirstExample(ReadmeReader reader) throws IOException {
+        reader.type(ReadmeReader.session("swarm")
+                .replace("nginx", "--stop-signal KILL busybox httpd -f -h /etc"));
+        Lab.await("the service answers on the second host", () -> CommandResult.run("busybox",
+                "wget", "-qO-", "http://127.0.0.2:8000/hostname").text().matches("[0-9a-f]{12}"));
     }
 
     private static CommandResult onLoopback(Lab lab, int number, String command)
