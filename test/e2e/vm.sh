@@ -7,6 +7,8 @@
 #     vm.sh run DIR N SCRIPT      run a shell script on the host
 #     vm.sh kill DIR N            cut its power: what its kernel has not written is lost
 #
+# DIR/consoleN has the journal of a host, also of one that no longer answers.
+#
 # The hosts have modules, udev, networkd, resolved, AppArmor and cgroup2. Packages and the jar are
 # installed outside the emulation, where that takes seconds. Needs what debian.sh needs, a machine
 # with x86-64, and the packages qemu-system-x86, qemu-utils and openssh-client.
@@ -76,7 +78,8 @@ start() {
     flock "power$1" qemu-system-x86_64 -accel tcg -cpu Westmere -m 1536 -nodefaults -display none \
         -daemonize -pidfile "pid$1" -serial "file:console$1" -kernel kernel \
         -append "root=/dev/nvme0n1 rw rootwait console=ttyS0 quiet mitigations=off nowatchdog \
-            net.ifnames=0 systemd.service_watchdogs=no systemd.hostname=node$1" \
+            net.ifnames=0 systemd.service_watchdogs=no systemd.hostname=node$1 \
+            systemd.journald.forward_to_console=1" \
         -uuid "11111111-2222-3333-4444-55555555555$1" -device virtio-rng-pci \
         -drive "file=disk$1,if=none,id=disk" -device "nvme,serial=$1,drive=disk" \
         -netdev "tap,id=lan,ifname=tap$1,script=no,downscript=no" \

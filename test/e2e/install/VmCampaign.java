@@ -20,6 +20,7 @@ import run.TestPaths;
 /// emulated hosts with Debian's kernel (`vm.sh`). What the pages say of node3 is left out.
 public final class VmCampaign {
     private static final Path ROOT = TestPaths.dir().getParent();
+    private static final String SCRIPT = ROOT + "/test/e2e/vm.sh";
     private static final List<Integer> NODES = List.of(1, 2);
     private static final List<String> ADDRESSES = List.of("10.77.0.1", "10.77.0.2");
     /// Emulation is ten times slower, or more.
@@ -44,7 +45,8 @@ public final class VmCampaign {
             campaign.encryptWithWireGuard();
         } catch (AssertionError failed) {
             for (int node : NODES) {
-                System.out.println(campaign.run(node, "journalctl -n 60; swarm status").out());
+                System.out.println(
+                        CommandResult.run("tail", "-n80", campaign.dir + "/console" + node).out());
             }
             throw failed;
         } finally {
@@ -131,10 +133,10 @@ public final class VmCampaign {
         });
     }
 
+    /// Runs a command on both hosts at once.
     private void onBoth(String command) throws IOException {
-        for (int node : NODES) {
-            run(node, command).ok();
-        }
+        CommandResult.run("sh", "-ec", "on() { sh \"$0\" run \"$@\"; }; on \"$1\" 1 \"$2\" & "
+                + "on \"$1\" 2 \"$2\"; wait $!", SCRIPT, dir.toString(), "set -e\n" + command).ok();
     }
 
     private CommandResult run(int node, String command) throws IOException {
@@ -142,8 +144,7 @@ public final class VmCampaign {
     }
 
     private CommandResult script(String verb, String... arguments) throws IOException {
-        List<String> command =
-                new ArrayList<>(List.of("sh", ROOT + "/test/e2e/vm.sh", verb, dir.toString()));
+        List<String> command = new ArrayList<>(List.of("sh", SCRIPT, verb, dir.toString()));
         command.addAll(List.of(arguments));
         return CommandResult.run(command.toArray(String[]::new));
     }
