@@ -33,7 +33,8 @@ class BackupFileSoak {
 
     @Test
     void weakenedPassphraseOfTheThirdReleaseIsNamed() throws IOException {
-        String output = run("echo пароль | LC_ALL=C.UTF-8 swarm restore '" + TestPaths.dir() + "/golden/state/023258c-passphrases/ascii-locale.backup'");
+        String output = run("echo пароль | LC_ALL=C.UTF-8 swarm restore '" + TestPaths.dir()
+                + "/golden/state/023258c-passphrases/ascii-locale.backup'");
         assertHas("with a weakened passphrase", output);
         assertHas(OPENED, output);
     }

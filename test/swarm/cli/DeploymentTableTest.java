@@ -133,13 +133,14 @@ class DeploymentTableTest {
         assertTrue(row.status != 0 || site.world.now().equals(before), "it has waited again");
     }
 
-    /// Only a slot's record shows that a chore is between two runs.
-    static Stream<Row> rowsWithoutChores() {
-        return rows().filter(row -> !row.name.contains("chore"));
+    /// Only a slot's record shows that a chore is between two runs. Only the leader has the task
+    /// whose exit with 0 has caused a rollback.
+    static Stream<Row> rowsThatTheListsExplain() {
+        return rows().filter(row -> !row.name.matches(".*chore.*|migration undone"));
     }
 
     @ParameterizedTest
-    @MethodSource("rowsWithoutChores")
+    @MethodSource("rowsThatTheListsExplain")
     void statusIsRightFromTheListsOfADaemonWithoutDeployments(Row row) {
         site.lacksDeployments = true;
         deploy(row);
