@@ -16,7 +16,7 @@ import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 
 /// Applies the [DeploymentCheck] to the services of one view.
-final class StoredDeployments {
+public final class StoredDeployments {
     private final View view;
     private final Instant now;
     private final SortedMap<String, Node> nodes = new TreeMap<>();
@@ -25,6 +25,12 @@ final class StoredDeployments {
         this.view = view;
         this.now = now;
         view.nodes().forEach(node -> nodes.put(node.key(), node));
+    }
+
+    /// Returns whether the pause that a service has just stored fails its deployment.
+    public static boolean failsByPause(View view, Service service) {
+        return new StoredDeployments(view, service.updatedAt())
+                .of(service, view.tasksOf(service.id())).isStuck();
     }
 
     /// `tasks` are all tasks of the service.

@@ -2,11 +2,13 @@ package swarm.core.decisions;
 
 import java.util.Optional;
 import java.util.function.Consumer;
+import swarm.core.api.StoredDeployments;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.LoggedTask;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceMode;
+import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.UpdateStatus;
 import swarm.core.store.View;
@@ -63,12 +65,18 @@ record ServiceLines(View view, Consumer<LogLine> log) {
         return switch (status.state()) {
             case UPDATING -> LogLine.info(new UpdateStarted(name, image(service)));
             case COMPLETED -> LogLine.info(new UpdateCompleted(name, image(service)));
-            case PAUSED, ROLLBACK_PAUSED ->
-                LogLine.warning(new UpdatePaused(name, node, kind, exitCode, status.message()));
+            case PAUSED, ROLLBACK_PAUSED -> LogLine.warningIf(isIncident(service, failure),
+                    new UpdatePaused(name, node, kind, exitCode, status.message()));
             case ROLLBACK_STARTED -> LogLine.warningIf(service.isRolledBackAutomatically(),
                     new RollbackStarted(name, node, kind, exitCode, status.message()));
             case ROLLBACK_COMPLETED -> LogLine.info(new RollbackCompleted(name, image(service)));
         };
+    }
+
+    /// Each release of a migration or a periodic task pauses, when its task exits with 0.
+    private boolean isIncident(Service paused, Optional<TaskStatus> failure) {
+        boolean exitedWith0 = failure.filter(end -> end.state() == TaskState.COMPLETE).isPresent();
+        return !exitedWith0 || StoredDeployments.failsByPause(view, paused);
     }
 
     private static String image(Service service) {

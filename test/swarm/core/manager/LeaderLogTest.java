@@ -41,8 +41,13 @@ final class LeaderLogTest {
         };
     }
 
-    /// An image with the tag `bad` exits with 3. Each error quotes the environment.
+    /// An image with the tag `bad` exits with 3, and one with `done` exits with 0. Each error
+    /// quotes the environment.
     private static TaskStatus outcome(Task task, TaskStatus plain) {
+        if (plain.state() == TaskState.RUNNING
+                && task.spec().container().image().contains(":done")) {
+            return plain.ended(plain.timestamp(), TaskState.COMPLETE, "");
+        }
         boolean crashes = plain.state() == TaskState.RUNNING
                 && task.spec().container().image().endsWith(":bad");
         if (!crashes && plain.state() != TaskState.FAILED) {
@@ -159,6 +164,19 @@ final class LeaderLogTest {
         for (String expected : List.of("no longer meets", "is drained", "To=\"manager\"")) {
             assertEquals(1, grep(expected).size(), expected + lines);
         }
+    }
+
+    @Test void pauseAfterAnExitWith0IsAWarningOnlyForAServer() {
+        String onFailure = "},'RestartPolicy':{'Condition':'on-failure'";
+        for (String tag : List.of(":done1", ":done2")) {
+            deploy("migration" + tag, 1, onFailure, "");
+            deploy("chore" + tag, 1, "},'RestartPolicy':{'Delay':86400000000000", "");
+        }
+        assertEquals(2, grep("UpdatePaused").size(), lines::toString);
+        assertEquals(List.of(), grep("<4>"));
+        deploy("shop:1", 1, onFailure, "");
+        deploy("shop:done", 1, onFailure, "");
+        assertEquals(1, grep("<4>").size(), lines::toString);
     }
 
     @Test void thousandTasksOfALostHostAreCounted() {
