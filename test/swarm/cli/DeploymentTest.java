@@ -264,6 +264,36 @@ class DeploymentTest {
         assertShows(1, "service wait web", "has paused", "exited with 0");
     }
 
+    @Test void serverThatHasCrashedBeforeIsStillAServer() {
+        start("--restart-condition on-failure v1");
+        for (int crashes = 0; crashes < 2; crashes++) {
+            site.crash("v1");
+            site.pass(400_000);
+        }
+        site.update("--image once");
+        assertShows(1, "service wait web", "has paused", "exited with 0");
+    }
+
+    @Test void serverWithAPortIsNoChoreWhateverItsDelay() {
+        start("--restart-delay 5m -p 80:80 v1");
+        site.update("--image once");
+        assertShows(1, "service wait web", "has paused", "exited with 0");
+        site.expect(1, "status --check");
+    }
+
+    @Test void pauseStaysAFailureWhileTasksCrashJustAfterTheirMonitor() {
+        start("v1");
+        crashOnceIn("v2");
+        for (int crashes = 0; crashes < 3; crashes++) {
+            site.pass(13_000);
+            site.crash("v2");
+        }
+        site.pass(12_000);
+        assertShows(1, "service wait web", "has paused");
+        site.pass(20_000);
+        site.expect(0, "service wait web");
+    }
+
     @ParameterizedTest
     @CsvSource({"none, v1, true", "on-failure, once, true", "on-failure, v1, false",
             "any, v1, false"})

@@ -134,16 +134,16 @@ final class TaskSummary {
 
     /// Only numbered slots count, because a global service does not desire a task that is done.
     private long doneSlots(Service service, List<Task> tasks) {
-        return tasks.stream().filter(task -> task.slot() > 0 && isDone(task)).map(Slot::of)
-                .distinct().map(slot -> SlotState.of(service, slot, view))
+        return tasks.stream().filter(task -> task.slot() > 0 && isDone(task, service))
+                .map(Slot::of).distinct().map(slot -> SlotState.of(service, slot, view))
                 .filter(slot -> slot.roles().restarts().phase() == SlotRoles.Phase.COMPLETED
                         || slot.isBetweenRuns())
                 .count();
     }
 
-    private static boolean isDone(Task task) {
+    private static boolean isDone(Task task, Service service) {
         return task.state() == TaskState.COMPLETE && task.jobIteration().isEmpty()
-                && task.spec().restart().expectsCompletion();
+                && task.spec().restart().expectsCompletion(service.spec().endpoint());
     }
 
     private List<Task> withErrors(Service service, List<Task> tasks) {

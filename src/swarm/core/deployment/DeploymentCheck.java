@@ -20,7 +20,8 @@ import swarm.core.replies.Deployment.Stage;
 import swarm.core.replies.TaskError;
 
 /// Returns the [Deployment] of a service. The result follows from stored facts, so it does not
-/// depend on when the caller began to ask, or on the leader. Only [Workload] reads the history.
+/// depend on when the caller began to ask, or on the leader. Only [Workload] and [Pause] read the
+/// history.
 ///
 /// The update's status alone is not enough: a first deployment has none, an update gets it only
 /// after a moment, and a completed update may have tolerated failures. But each new spec resets the
@@ -246,8 +247,8 @@ public final class DeploymentCheck {
     }
 
     private boolean hasFailed(ObservedTask task) {
-        boolean canComplete =
-                service.isJob() || service.spec().taskTemplate().restart().expectsCompletion();
+        boolean canComplete = service.isJob() || service.spec().taskTemplate().restart()
+                .expectsCompletion(service.spec().endpoint());
         boolean endedEarly = task.state() == TaskState.COMPLETE && !canComplete;
         return endedEarly || !task.shown().status().err().isEmpty();
     }

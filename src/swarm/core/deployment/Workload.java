@@ -1,5 +1,6 @@
 package swarm.core.deployment;
 
+import java.time.Duration;
 import java.util.List;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
@@ -17,6 +18,9 @@ enum Workload {
     /// It has the condition `on-failure`, and no sign of being a server.
     UNKNOWN;
 
+    /// Longer than an attempt of a failing migration lasts, with its restart delay.
+    private static final Duration SERVER_AGE_MIN = Duration.ofMinutes(5);
+
     static Workload of(Service service, List<ObservedTask> tasks) {
         if (service.isJob()) {
             return ONCE;
@@ -24,7 +28,7 @@ enum Workload {
         RestartPolicy restart = service.spec().taskTemplate().restart();
         return switch (restart.conditionOrAny()) {
             case NONE -> ONCE;
-            case ANY -> restart.isPeriodic() ? PERIODIC : SERVER;
+            case ANY -> restart.isPeriodic(service.spec().endpoint()) ? PERIODIC : SERVER;
             case ON_FAILURE -> service.endpoint().ports().isEmpty() ? byHistory(tasks) : SERVER;
         };
     }
@@ -38,7 +42,16 @@ enum Workload {
             return SERVER;
         }
         boolean hasResult = earlier.stream().anyMatch(task -> task.state() == TaskState.COMPLETE);
-        return hasResult ? ONCE : UNKNOWN;
+        if (hasResult) {
+            return ONCE;
+        }
+        return earlier.stream().anyMatch(Workload::hasServedUntilStopped) ? SERVER : UNKNOWN;
+    }
+
+    /// Such a task shows a server even if crashes fill the rest of its history.
+    private static boolean hasServedUntilStopped(ObservedTask task) {
+        Duration age = Duration.between(task.createdAt(), task.reportedAt());
+        return !task.endedByItself() && age.compareTo(SERVER_AGE_MIN) >= 0;
     }
 
     boolean mayEnd() {

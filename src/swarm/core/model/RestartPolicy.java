@@ -51,13 +51,15 @@ public record RestartPolicy(Optional<Condition> condition, Optional<Long> delay,
     }
 
     /// Returns whether the delay is a schedule, by which a task that exits with 0 is repeated.
-    public boolean isPeriodic() {
-        return conditionOrAny() == Condition.ANY && delayNs() >= PERIOD_MIN_NS;
+    /// A service that publishes a port is a server, whatever its delay.
+    public boolean isPeriodic(EndpointSpec endpoint) {
+        boolean hasSchedule = conditionOrAny() == Condition.ANY && delayNs() >= PERIOD_MIN_NS;
+        return hasSchedule && endpoint.ports().isEmpty();
     }
 
     /// Returns whether an exit with 0 is a result, and not an outage.
-    public boolean expectsCompletion() {
-        return conditionOrAny() != Condition.ANY || isPeriodic();
+    public boolean expectsCompletion(EndpointSpec endpoint) {
+        return conditionOrAny() != Condition.ANY || isPeriodic(endpoint);
     }
 
     /// Returns whether the delay is too long to begin again under each leader.

@@ -158,7 +158,8 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     public boolean isBetweenRuns() {
         return !service.isJob() && roles.restarts().phase() == SlotRoles.Phase.DELAYED
                 && last().filter(task -> task.state() == TaskState.COMPLETE)
-                        .filter(task -> task.spec().restart().isPeriodic()).isPresent();
+                        .filter(task -> task.spec().restart().isPeriodic(service.spec().endpoint()))
+                        .isPresent();
     }
 
     /// Returns whether the slot counts as a replica.
