@@ -81,7 +81,7 @@ public final class Routes {
     public void restore(SavedRoutes saved, Set<TaskId> tasks) {
         onPeers(saved.peers());
         onBackends(saved.backends());
-        onNetworks(saved.networksWithVirtualIps());
+        onNetworks(saved.restoredNetworks());
         restored = true;
         saved.local().forEach(task -> local.put(task.task(), task));
         local.keySet().retainAll(tasks);

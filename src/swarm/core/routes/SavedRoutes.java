@@ -25,19 +25,36 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
         return RecordCodec.fromBytes(SavedRoutes.class, saved);
     }
 
-    /// Returns the networks, with the virtual addresses that their tasks show.
-    AgentMessage.Networks networksWithVirtualIps() {
+    /// Returns the networks, with the virtual addresses that their tasks show, and the ways out
+    /// that this node's ports show.
+    AgentMessage.Networks restoredNetworks() {
         List<AgentMessage.VirtualIpUpdate> virtualIps = new ArrayList<>();
         for (AgentMessage.NetworkUpdate network : networks.networks()) {
             List<String> addresses = network.endpoints().stream().map(NetworkEndpoint::virtualIp)
                     .filter(address -> !address.isEmpty()).toList();
             virtualIps.add(new AgentMessage.VirtualIpUpdate(network.id(), addresses, List.of()));
         }
-        return new AgentMessage.Networks(networks.all(), networks.port(), networks.networks(),
-                virtualIps);
+        return new AgentMessage.Networks(networks.all(), networks.port(),
+                networks.networks().stream().map(this::withWaysOut).toList(), virtualIps);
     }
 
+    private AgentMessage.NetworkUpdate withWaysOut(AgentMessage.NetworkUpdate update) {
+        if (update.network().filter(network -> network.spec().internal()).isEmpty()) {
+            return update;
+        }
+        return new AgentMessage.NetworkUpdate(update.id(), update.network(),
+                update.endpoints().stream().map(this::withWayOut).toList(), update.gone());
+    }
+
+    private NetworkEndpoint withWayOut(NetworkEndpoint saved) {
+        boolean hasPorts = local.stream().anyMatch(own -> own.task().equals(saved.task()));
+        return new NetworkEndpoint(saved.task(), saved.address(), saved.node(), saved.host(),
+                saved.names(), saved.serviceNames(), saved.virtualIp(), saved.nameservers(),
+                saved.running(), saved.attached(), saved.created(), saved.routedOut() || hasPorts);
+    }
+
+    /// Leaves out what the last release would reject, such as [NetworkEndpoint#routedOut].
     public byte[] toBytes() {
-        return RecordCodec.toBytes(this, JsonView.LOG);
+        return RecordCodec.toBytes(this, JsonView.node(Since.OLDEST_PEER));
     }
 }

@@ -192,7 +192,7 @@ class ConnectionJudgeTest {
         for (var message : List.of(saved.peers(), saved.backends(), saved.networks())) {
             assertArrayEquals(message.toBytes(9), message.toBytes(10));
         }
-        assertEquals(routes().networks(), saved.networksWithVirtualIps());
+        assertEquals(routes().networks(), saved.restoredNetworks());
     }
 
     private static boolean judges(Routes node) {

@@ -1,0 +1,52 @@
+package swarm.core.routes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import sim.TestObjects;
+import swarm.core.model.Network;
+import swarm.core.model.NetworkEndpoint;
+import swarm.core.model.NodeId;
+import swarm.core.model.PortAddresses;
+import swarm.core.model.PortConfig;
+import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
+import swarm.json.JsonException;
+import swarm.json.RecordCodec;
+import swarm.json.Since;
+
+/// The stored routes of a node with two tasks on an internal network. Only `web` has a port.
+class SavedRoutesTest {
+    private static final Network NETWORK = TestObjects.network("back", 1, true);
+    private static final List<NetworkEndpoint> TASKS =
+            List.of(task("db", "10.0.1.11", false), task("web", "10.0.1.12", true));
+
+    private static NetworkEndpoint task(String name, String address, boolean routedOut) {
+        return new NetworkEndpoint(new TaskId(name), address, new NodeId("n1"), "10.77.0.1",
+                List.of(), List.of(name), "", List.of(), true, false, false, routedOut);
+    }
+
+    private static SavedRoutes stored() throws JsonException {
+        var network = new AgentMessage.NetworkUpdate(NETWORK.id(), Optional.of(NETWORK), TASKS,
+                List.of());
+        var web = new RouteTables.LocalTask(new TaskId("web"),
+                new PortAddresses("10.77.0.1", "172.17.0.2"),
+                List.of(new PortConfig("", "tcp", 80, 40_001, Optional.empty())), false);
+        KnownRoutes routes = KnownRoutes.NONE
+                .with(new AgentMessage.Networks(true, 4_789, List.of(network)))
+                .withObserved(List.of(web), List.of());
+        return SavedRoutes.fromBytes(routes.saved().toBytes());
+    }
+
+    @Test void lastReleaseCanReadThem() throws JsonException {
+        int needed = RecordCodec.release(stored());
+        assertTrue(needed <= Since.OLDEST_PEER, "they need release " + needed);
+    }
+
+    @Test void onlyTheTaskWithAPortIsRoutedOutAfterARestart() throws JsonException {
+        assertEquals(TASKS, stored().restoredNetworks().networks().getFirst().endpoints());
+    }
+}
