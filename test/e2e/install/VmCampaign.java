@@ -45,8 +45,8 @@ public final class VmCampaign {
             campaign.encryptWithWireGuard();
         } catch (AssertionError failed) {
             for (int node : NODES) {
-                System.out.println(
-                        CommandResult.run("tail", "-n80", campaign.dir + "/console" + node).out());
+                String console = campaign.dir + "/console" + node;
+                System.out.println(CommandResult.run("tail", "-n", "80", console).out());
             }
             throw failed;
         } finally {
@@ -58,7 +58,10 @@ public final class VmCampaign {
     private void playReadme() throws IOException {
         script("disk", TestPaths.jar(), ROOT + "/examples/stack.yml").ok();
         boot();
-        onBoth("docker import busybox.tar busybox; java -jar swarm.jar install");
+        // Both get the same image, as from a registry. Emulation is too slow for our own transfer.
+        run(1, "docker import busybox.tar busybox; docker save busybox | ssh node2 docker load")
+                .ok();
+        onBoth("java -jar swarm.jar install");
         new ReadmeReader(ADDRESSES.getFirst(), hosts).type(ReadmeReader.session("Three hosts")
                 .replaceAll(".*node3.*\n", "").replace(" init ", INIT));
         awaitStack(3, "after the README");
@@ -135,8 +138,11 @@ public final class VmCampaign {
 
     /// Runs a command on both hosts at once.
     private void onBoth(String command) throws IOException {
-        CommandResult.run("sh", "-ec", "on() { sh \"$0\" run \"$@\"; }; on \"$1\" 1 \"$2\" & "
-                + "on \"$1\" 2 \"$2\"; wait $!", SCRIPT, dir.toString(), "set -e\n" + command).ok();
+        CommandResult.run("sh", "-ec", """
+                sh "$0" run "$1" 1 "$2" &
+                sh "$0" run "$1" 2 "$2"
+                wait $!
+                """, SCRIPT, dir.toString(), "set -e\n" + command).ok();
     }
 
     private CommandResult run(int node, String command) throws IOException {
