@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /// A section of swarm-guide(7), as the commands that its reader types.
 ///
-/// An example that follows the name of a file is the content of that file on node1. Any other has
-/// commands, each after a prompt with its hosts, and some lines of their output.
+/// An example that follows the name of a file is the content of that file on node1. One with
+/// prompts has commands, each after its hosts, and some lines of their output. Others only show.
 record Recipe(String title, List<Command> commands) {
     private static final Pattern EXAMPLE =
             Pattern.compile("(?ms)^(?:\\.IR (\\S+) :\n\\.PP\n)?\\.EX\n(.*?)^\\.EE$");
@@ -60,12 +60,12 @@ record Recipe(String title, List<Command> commands) {
         List<Command> commands = new ArrayList<>();
         Matcher example = EXAMPLE.matcher(section);
         while (example.find()) {
-            if (example.group(1) == null) {
-                Stream.of(example.group(2).split(PROMPT)).map(Command::parse)
-                        .forEach(commands::add);
-            } else {
+            if (example.group(1) != null) {
                 commands.add(new Command(List.of(1), "cat > " + example.group(1) + " <<'END'\n"
                         + example.group(2) + "END", List.of()));
+            } else if (example.group(2).contains("$ ")) {
+                Stream.of(example.group(2).split(PROMPT)).map(Command::parse)
+                        .forEach(commands::add);
             }
         }
         return new Recipe(section.lines().findFirst().orElseThrow(), commands);

@@ -97,7 +97,7 @@ public final class VmCampaign {
                 + "$count -p tcp -m multiport ! --ports 22,2377; $count -p udp ! --dport 51820");
         run(1, "swarm stack deploy -c stack.yml demo").ok();
         awaitStack(3, "over WireGuard");
-        onBoth("iptables -t mangle -vS CLEAR | tee /dev/stderr | grep -e '-c 0 0'");
+        onBoth("iptables -t mangle -vS CLEAR | grep -e '-c 0 0'");
         cutPower();
         boot();
         awaitStack(3, "over WireGuard after a boot");
