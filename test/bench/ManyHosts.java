@@ -18,6 +18,7 @@ import run.TestPaths;
 /// Docker take turns, each on new hosts.
 record ManyHosts(StackHosts hosts, String side, Figures figures) {
     private static final String FLAGS = "src/swarm/cli/host/JvmFlags.java";
+    private static final String RELEASED_FLAGS = "src/swarm/cli/JvmFlags.java";
     private static final Duration PAUSE = Duration.ofMillis(400);
 
     static String run(int count, long rounds, RunSize size) throws IOException {
@@ -26,7 +27,7 @@ record ManyHosts(StackHosts hosts, String side, Figures figures) {
                 Files.readString(TestPaths.dir().resolveSibling(FLAGS))));
         programs.put("Docker", List.of());
         programs.put("last release", plain(ReleasedJar.of(ReleasedJar.LAST),
-                ReleasedJar.source(ReleasedJar.LAST, FLAGS)));
+                ReleasedJar.source(ReleasedJar.LAST, RELEASED_FLAGS)));
         Figures figures = new Figures(size);
         for (int round = 0; round < rounds; round++) {
             for (String side : programs.keySet()) {
