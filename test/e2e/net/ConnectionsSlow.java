@@ -16,6 +16,9 @@ class ConnectionsSlow {
             String dial = "timeout 5 busybox nc " + lab.virtualIp("db") + " 81";
             Lab.await("a service refuses before its first task",
                     () -> TestNetwork.sh(app, dial).err().contains("refused"));
+            String datagram = TrafficLab.PEER + "udp " + lab.virtualIp("db") + " 81 1";
+            Lab.await("it refuses UDP too",
+                    () -> TestNetwork.sh(app, datagram).err().contains("refused"));
             lab.startClients("early");
             lab.swarm("service scale -d db=1");
             lab.awaitAnswers();

@@ -171,6 +171,11 @@ final class Incidents {
                             + "--opt com.docker.network.driver.mtu=1400 narrow")
                             .then(swarm(TO_NARROW + "app")).then(swarm(TO_NARROW + "web"))
                             .then(worksInWeb(LARGE_PING))),
+            new Incident("conntrack", create(ON_4 + "--network back" + SLEEP)
+                    .then(Incidents::awaitApp).then(Incidents::denyConntrack)
+                    .then(swarm("service scale -d app=0")),
+                    status("conntrack", "nf_conntrack_netlink"),
+                    shell(4, "kill $(cat $TMPDIR/strace.pid)")),
             new Incident("failed-joins", site -> site.swarm(4, "leave").ok(),
                     Incidents::joinWrongly,
                     site -> site.cluster.join(3, site.cluster.token("worker")).ok()));
@@ -230,6 +235,18 @@ final class Incidents {
             site.lab(4).stop();
             site.cluster.start(3, ClockSoak.withClock("FAKETIME=" + offset));
         };
+    }
+
+    /// Makes the kernel refuse sockets to the one thread of node4 that reads conntrack.
+    private static void denyConntrack(IncidentSite site) throws IOException {
+        site.shell(4, """
+                thread=$(ps -L -o tid=,comm= -p %d | awk '$2 == "connections" {print $1}')
+                strace -p $thread -e trace=socket -e inject=socket:error=EACCES \\
+                    >$TMPDIR/strace.log 2>&1 &
+                echo $! >$TMPDIR/strace.pid
+                """.formatted(site.lab(4).pid()));
+        Lab.await("strace has attached",
+                () -> site.attempt(4, "grep attached $TMPDIR/strace.log").status() == 0);
     }
 
     private static void returnAfterForcing(IncidentSite site) throws IOException {
