@@ -83,6 +83,7 @@ class RolesSoak {
     @Test
     void roleChangeContinuesAfterAKill() throws Exception {
         try (TestCluster cluster = TestCluster.withDefaults(1, 1)) {
+            cluster.unhurried();
             TreeMap<String, Long> before = create(cluster);
             for (int round = 0; round < 3; round++) {
                 duringRoleChange(cluster, "manager", () -> again(cluster, 1));
@@ -91,7 +92,8 @@ class RolesSoak {
                 awaitWorker(cluster, 1);
                 awaitManagers(cluster, 0, 0);
             }
-            Lab.await("its tasks are known", () -> before.equals(pids(cluster, 0)));
+            Lab.await("its tasks are known", () -> pids(cluster, 0).size() == before.size());
+            assertEquals(before, pids(cluster, 0), cluster.logs());
         }
     }
 
