@@ -67,6 +67,10 @@ boot() {
     done
     cd root
     echo "$1" > etc/hostname
+    # systemd would give each host the id that D-Bus got in the tree.
+    rm -f var/lib/dbus/machine-id
+    # udev keeps a hardware address that was set, as it keeps that of a real card.
+    ip link set eth0 address "$(ip -br link show eth0 | awk '{print $3}')"
     mount -t tmpfs -o mode=755 run run
     mount -t tmpfs -o mode=755 dev dev
     mkdir dev/net dev/pts dev/shm
