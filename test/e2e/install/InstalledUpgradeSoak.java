@@ -86,8 +86,7 @@ class InstalledUpgradeSoak {
         }
         Path old = Files.createDirectories(node(1).file("/root/old"));
         ReleasedJar.unpack(ReleasedJar.LAST, old);
-        Files.copy(Path.of(ReleasedJar.of(ReleasedJar.LAST)), old.resolve("swarm.jar"));
-        CommandResult.run("sh", "-ec", "cd \"$0\"; make -o swarm.jar bundle; mv build/*.tar.gz .; "
+        CommandResult.run("sh", "-ec", "cd \"$0\"; make bundle; mv build/*.tar.gz .; "
                 + "rm -r build test; cp \"$1\" ..", old.toString(), BundleSoak.archive().toString())
                 .ok();
         node(1).installPackages();
