@@ -124,10 +124,11 @@ final class Firewall {
 
     private Subprocess.Result write(Map<String, Ruleset> wanted) throws IOException {
         if (wanted.containsKey(PortRules.OWNER)) {
-            removeJumpsBeforeUser(PortRules.OWNER);
+            removeJumpsBeforeUser();
         }
         String changes = changes(wanted);
-        if (changes.contains(" -j " + Ruleset.AFTER_USER)) {
+        boolean usesPosition = changes.contains(" -j " + Ruleset.AFTER_USER);
+        if (usesPosition) {
             // Positions have moved since they were read.
             forget();
             changes = changes(wanted);
@@ -140,6 +141,9 @@ final class Firewall {
         forget();
         Subprocess.Result done = iptables.restore(changes);
         if (done.succeeded()) {
+            if (usesPosition) {
+                checkPosition();
+            }
             all.putAll(wanted);
             known = Optional.of(all);
             written.putAll(wanted);
@@ -169,16 +173,30 @@ final class Firewall {
         return Ruleset.union(wanted.values()).changes(Ruleset.union(before), forward);
     }
 
-    /// Removes an owner's jumps that come before DOCKER-USER. A release that could not read the
-    /// table has put them there.
-    private void removeJumpsBeforeUser(String owner) throws IOException {
-        rules(owner);
-        String deletions = beforeUser.stream().filter(rule -> rule.contains(" -j " + owner))
+    /// Fails if the jump just written comes before DOCKER-USER, so that `commit` writes it again.
+    /// iptables cannot insert a rule relative to another, and the engine moves DOCKER-USER whenever
+    /// it creates a network.
+    private void checkPosition() throws IOException {
+        if (!jumpsBeforeUser().isEmpty()) {
+            throw new IOException("cannot write the firewall rules for published ports: "
+                    + "another program keeps moving the rule \"-A FORWARD -j DOCKER-USER\"");
+        }
+    }
+
+    private void removeJumpsBeforeUser() throws IOException {
+        String deletions = jumpsBeforeUser().stream()
                 .map(rule -> rule.replaceFirst("-A", "-D") + "\n").collect(Collectors.joining());
         if (!deletions.isEmpty()) {
             forget();
             iptables.restore("*filter\n" + deletions + "COMMIT\n")
                     .orFail("cannot remove a firewall rule");
         }
+    }
+
+    /// Returns the jumps for published ports that let packets bypass the user's rules. A release
+    /// that could not read the table has also left such jumps.
+    private List<String> jumpsBeforeUser() throws IOException {
+        rules(PortRules.OWNER);
+        return beforeUser.stream().filter(rule -> rule.contains(" -j " + PortRules.OWNER)).toList();
     }
 }
