@@ -31,6 +31,8 @@ public final class VmCampaign {
     private final Path dir;
     private final ReadmeReader.Hosts hosts = (host, script) -> run(host + 1, script);
     private final ExampleStack stack = new ExampleStack(hosts, ADDRESSES, List.of(), PATIENCE);
+    /// Nothing on these hosts changes the daemon's devices, so a repair is a false alarm.
+    private final StringBuilder repairs = new StringBuilder();
 
     private VmCampaign(Path dir) {
         this.dir = dir;
@@ -43,6 +45,7 @@ public final class VmCampaign {
             campaign.playReadme();
             campaign.losePowerAfterAWrite();
             campaign.encryptWithWireGuard();
+            assertEquals("", campaign.repairs.toString());
         } catch (AssertionError failed) {
             for (int node : NODES) {
                 String console = campaign.dir + "/console" + node;
@@ -103,12 +106,13 @@ public final class VmCampaign {
         awaitStack(3, "over WireGuard after a boot");
     }
 
-    /// Nothing on these hosts changes the daemon's devices, so a repair would be a false alarm.
     private void awaitStack(int tasks, String when) throws IOException {
         stack.awaitEveryPair(tasks);
         for (int node : NODES) {
             await(node, "swarm status --check");
-            assertEquals("", run(node, "journalctl -b -u swarm | grep '; repairing'").out());
+            String found = run(node, "journalctl -b -u swarm | grep -C 5 '; repairing'").out();
+            System.out.print(found);
+            repairs.append(found);
         }
         System.out.println(LocalTime.now().withNano(0) + " every pair of tasks answers " + when);
     }
