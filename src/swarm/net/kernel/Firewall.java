@@ -187,6 +187,8 @@ final class Firewall {
         String deletions = jumpsBeforeUser().stream()
                 .map(rule -> rule.replaceFirst("-A", "-D") + "\n").collect(Collectors.joining());
         if (!deletions.isEmpty()) {
+            // What we delete ourselves is no damage.
+            written.remove(PortRules.OWNER);
             forget();
             iptables.restore("*filter\n" + deletions + "COMMIT\n")
                     .orFail("cannot remove a firewall rule");

@@ -45,9 +45,20 @@ class FirewallSlow {
         assertTrue(lines.contains("written"), lines.toString());
     }
 
-    /// Returns the output of `main`. Another program runs `move` just before each of the first
-    /// `times` insertions of our jump.
+    @Test void reportsNoRepairWhileTheFirstOfTwoJumpsToUserRulesMoves() throws IOException {
+        assertEquals(List.of("written", USER, OURS, USER, "written", USER, OURS),
+                writeTwice("iptables " + USER + "; iptables " + USER, ":", 0,
+                        "iptables -D FORWARD -j DOCKER-USER"));
+    }
+
     private List<String> writeTwice(String setUp, String move, int times) throws IOException {
+        return writeTwice(setUp, move, times, ":");
+    }
+
+    /// Returns the output of `main`. Another program runs `move` just before each of the first
+    /// `times` insertions of our jump, and `between` before the second write.
+    private List<String> writeTwice(String setUp, String move, int times, String between)
+            throws IOException {
         TestEngine.need("own".equals(System.getenv("SWARM_TEST_WORLD")),
                 "namespaces are made in a world of the tests' own (root, unshare)");
         String path = System.getenv("PATH");
@@ -65,16 +76,19 @@ class FirewallSlow {
         return CommandResult.run(Map.of("PATH", dir + ":" + path), List.of("unshare", "--net",
                 "sh", "-ec", "iptables -N DOCKER-USER\n" + setUp + "\nexec \"$@\"", "sh",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp", System.getProperty("java.class.path"), FirewallSlow.class.getName()))
-                .ok().lines();
+                "-cp", System.getProperty("java.class.path"), FirewallSlow.class.getName(),
+                between)).ok().lines();
     }
 
-    /// Writes the jump, and again as at the next check. Prints each outcome and the chain FORWARD.
+    /// Writes the jump, and again after the script `args[0]`. Prints each outcome and FORWARD.
     public static void main(String[] args) throws IOException {
         Firewall firewall = new Firewall(part -> System.out.println("repairing " + part));
         Ruleset rules = new Ruleset();
         rules.enter("filter", "FORWARD", "", Ruleset.AFTER_USER).add("-j ACCEPT");
         for (int pass = 0; pass < 2; pass++) {
+            if (pass > 0) {
+                CommandResult.run("sh", "-c", args[0]).ok();
+            }
             List<Problem> failures = new ArrayList<>();
             firewall.forget();
             firewall.stage(PortRules.OWNER, "published ports", _ -> rules);
