@@ -45,7 +45,9 @@ class ImageStoresSlow extends ImageStoreHosts {
         service(CONTAINERD, "rollback -d kept");
         Lab.await("the first build is back", () -> versions(CONTAINERD, "kept").equals("1"));
         service(CONTAINERD, "rm kept");
-        Lab.await("it is released", () -> !idOf(CONTAINERD, "").contains(first));
+        // The containerd store may fail a listing while it deletes an image.
+        Lab.await("it is released", () -> !sh(CONTAINERD,
+                "docker images -q --no-trunc || echo " + first).contains(first));
         assertNotEquals("", idOf(CONTAINERD, "kept"), "the image with the user's tag stays");
     }
 
