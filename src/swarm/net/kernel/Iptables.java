@@ -72,8 +72,11 @@ final class Iptables {
         if (hidden.isEmpty() || Subprocess.find("nft").isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(Problem.Kind.NETWORKS.of("cannot remove outdated firewall rules: table "
-                + hidden.first() + " has a rule that only nft can list")
+        // The position of DOCKER-USER is unknown then.
+        String bypass =
+                hidden.contains("filter") ? ", and published ports may bypass DOCKER-USER" : "";
+        return Optional.of(Problem.Kind.NETWORKS.of("cannot remove outdated firewall rules" + bypass
+                + ": table " + hidden.first() + " has a rule that only nft can list")
                 .withRemedy("Install the package nftables there."));
     }
 

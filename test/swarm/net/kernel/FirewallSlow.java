@@ -51,6 +51,14 @@ class FirewallSlow {
                         "iptables -D FORWARD -j DOCKER-USER"));
     }
 
+    @Test void warnsThatUserRulesMayBeBypassedIfTheTableCannotBeRead() throws IOException {
+        List<String> lines = writeTwice("iptables " + USER + "\n"
+                + "nft add rule ip filter DOCKER-USER ct state invalid drop\n"
+                + "mount --bind /dev/null \"$(command -v nft)\"", ":", 0);
+        assertEquals("cannot remove outdated firewall rules, and published ports may bypass "
+                + "DOCKER-USER: table filter has a rule that only nft can list", lines.getLast());
+    }
+
     private List<String> writeTwice(String setUp, String move, int times) throws IOException {
         return writeTwice(setUp, move, times, ":");
     }
@@ -74,7 +82,8 @@ class FirewallSlow {
                 """.formatted(path, times, move));
         assertTrue(program.toFile().setExecutable(true));
         return CommandResult.run(Map.of("PATH", dir + ":" + path), List.of("unshare", "--net",
-                "sh", "-ec", "iptables -N DOCKER-USER\n" + setUp + "\nexec \"$@\"", "sh",
+                "--mount", "sh", "-ec",
+                "iptables -N DOCKER-USER\n" + setUp + "\nexec \"$@\"", "sh",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp", System.getProperty("java.class.path"), FirewallSlow.class.getName(),
                 between)).ok().lines();
@@ -97,5 +106,6 @@ class FirewallSlow {
             CommandResult.run("iptables", "-S", "FORWARD").ok().lines().stream()
                     .filter(line -> line.startsWith("-A ")).forEach(System.out::println);
         }
+        firewall.problem().map(Problem::cause).ifPresent(System.out::println);
     }
 }
