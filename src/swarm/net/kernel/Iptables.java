@@ -35,10 +35,13 @@ final class Iptables {
 
     /// The tables that were hidden at the last listing.
     private final TreeSet<String> hidden = new TreeSet<>();
+    /// Their chains that iptables could not list, as `filter FORWARD`.
+    private final TreeSet<String> hiddenChains = new TreeSet<>();
 
     /// Returns the rules in the form of `iptables-save`, from a run of that program.
     String complete(Subprocess.Result saved) throws IOException {
         hidden.clear();
+        hiddenChains.clear();
         Ruleset.TABLES.stream().filter(table -> !saved.succeeded() || (saved.output()
                 + saved.errors()).contains("`" + table + "' is incompatible")).forEach(hidden::add);
         StringBuilder text = new StringBuilder(saved.succeeded() ? saved.output() + "\n" : "");
@@ -67,6 +70,11 @@ final class Iptables {
         return Command.run("", "iptables", "--version").output().contains("nf_tables");
     }
 
+    /// Whether the last listing has found a chain that only `nft` can list.
+    boolean isHidden(String table, String chain) {
+        return hiddenChains.contains(table + " " + chain);
+    }
+
     /// Returns what the last listing could not read; empty if it read everything.
     Optional<Problem> problem() {
         if (hidden.isEmpty() || Subprocess.find("nft").isPresent()) {
@@ -81,7 +89,7 @@ final class Iptables {
     }
 
     /// Lists the chains of a hidden table. iptables stops at each chain that it cannot list.
-    private static String list(String table) throws IOException {
+    private String list(String table) throws IOException {
         List<MatchResult> chains = CHAIN.matcher(Command.run("", "nft", "--handle", "list",
                 "table", "ip", table).output()).results().toList();
         StringBuilder text = new StringBuilder();
@@ -95,6 +103,7 @@ final class Iptables {
                 next += begins ? 1 : 0;
             }
             if (next < chains.size()) {
+                hiddenChains.add(table + " " + chains.get(next).group(1));
                 text.append(jumps(chains.get(next).group(1), chains.get(next).group(2)));
                 next++;
             }
