@@ -121,7 +121,7 @@ class GuideSoak {
             awaitLargePage();
             node(1).sh("systemctl stop wg-quick@wg0");
             Lab.await("the tunnel is missed", () -> node(1).run("swarm status").out()
-                    .contains("cannot reach the containers on node2"));
+                    .contains("cannot reach the containers on node1"));
             assertEquals("", page(1, INSIDE));
             assertEquals("0", node(1).sh(FETCH_IN_TASK));
             node(1).sh("systemctl start wg-quick@wg0");
