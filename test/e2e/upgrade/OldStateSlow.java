@@ -31,6 +31,8 @@ class OldStateSlow {
     private static final String ORIGIN_PASSPHRASE = "grüße aus 0.9.0";
     private static final String PAUSED = "1c819a71-paused";
     private static final String PAUSED_PASSPHRASE = "grüße aus 0.10.0";
+    private static final String LOGGED = "bc960900-logged";
+    private static final String LOGGED_PASSPHRASE = "grüße aus 0.11.0";
     static final Path GOLDEN = TestPaths.dir().resolve("golden/state");
 
     @Test
@@ -132,6 +134,21 @@ class OldStateSlow {
     @Test
     void exportOfTheTenthReleaseIsImported() throws IOException {
         assertImported(PAUSED, PAUSED_PASSPHRASE);
+    }
+
+    @Test
+    void killedNodeOfTheEleventhReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(LOGGED);
+    }
+
+    @Test
+    void backupOfTheEleventhReleaseIsRestored() throws IOException {
+        assertRestored(LOGGED, LOGGED_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheEleventhReleaseIsImported() throws IOException {
+        assertImported(LOGGED, LOGGED_PASSPHRASE);
     }
 
     static void assertImported(String recorded, String passphrase) throws IOException {
