@@ -247,8 +247,8 @@ final class RoleLoop implements AutoCloseable {
     }
 
     /// Leaves the swarm, because the leader has no record of this node. If the node's id
-    /// was not made from its key, as in the first release, this proves nothing: an older
-    /// manager looks for another id.
+    /// was not made from its key, as in the first release, this proves nothing: for an expired
+    /// certificate the leader looks for the key's id.
     private void leave() throws IOException {
         if (!credentials.identity().hasIdOfKey()) {
             throw new IOException("the managers do not know node " + node.state().node().text()

@@ -68,7 +68,7 @@ abstract class StackHosts {
     void form(String jar, int workers) throws IOException {
         net = TestNetwork.of(HOSTS + workers);
         for (int host = 0; host < HOSTS + workers; host++) {
-            engines.add(TestEngine.startWithoutUdev(net, host));
+            engines.add(TestEngine.start(net, host));
             nodes.add(Lab.ofContainers(engines.getLast().host()));
             nodes.getLast().install(jar);
             start(host);

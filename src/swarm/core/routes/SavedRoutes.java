@@ -14,7 +14,7 @@ import swarm.json.Since;
 /// answers has its names and ports again from these.
 ///
 /// They lack the withdrawn tasks, the nodes that are down, and the list of virtual addresses. Only
-/// a leader's present state may end connections, and version 0.10 must be able to read the files.
+/// a leader's present state may end connections.
 @Since(3)
 public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends backends,
         AgentMessage.Networks networks, List<RouteTables.LocalTask> local, List<NodeId> answered) {
@@ -25,8 +25,8 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
         return RecordCodec.fromBytes(SavedRoutes.class, saved);
     }
 
-    /// Returns the networks, with the virtual addresses that their tasks show, and the ways out
-    /// that this node's ports show.
+    /// Returns the networks, with the virtual addresses that their tasks show. Files of 0.11.0 and
+    /// older lack the ways out, so this node's ports give these.
     AgentMessage.Networks restoredNetworks() {
         List<AgentMessage.VirtualIpUpdate> virtualIps = new ArrayList<>();
         for (AgentMessage.NetworkUpdate network : networks.networks()) {

@@ -41,17 +41,14 @@ record LatestImage(StreamBroker streams, View view) {
         return answers.stream().flatMap(answer -> answer.join().stream()).toList();
     }
 
-    /// Returns the manager's image, if it has one. A manager of an earlier release sends no time,
-    /// and may send the id of a copy.
+    /// Returns the manager's image, if it has one.
     private List<ImageChoice.Candidate> ask(Node manager, String name, long linkMs) {
         Time.poll(Time.now() + linkMs, POLL_MS, () -> streams.reaches(manager.id()));
         List<ImageChoice.Candidate> found = new ArrayList<>();
         StreamBroker.Handler reader = link -> {
             String[] words = new String(link.receive(), StandardCharsets.UTF_8).split(" ");
-            if (words.length == 2) {
-                found.add(new ImageChoice.Candidate(words[0], manager.id().text(),
-                        Long.parseLong(words[1]), manager.description().platform().architecture()));
-            }
+            found.add(new ImageChoice.Candidate(words[0], manager.id().text(),
+                    Long.parseLong(words[1]), manager.description().platform().architecture()));
         };
         try {
             streams.receive(List.of(manager.id()),

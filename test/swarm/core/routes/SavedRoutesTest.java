@@ -15,6 +15,7 @@ import swarm.core.model.PortConfig;
 import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage;
 import swarm.json.JsonException;
+import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 import swarm.json.Since;
 
@@ -29,7 +30,7 @@ class SavedRoutesTest {
                 List.of(), List.of(name), "", List.of(), true, false, false, routedOut);
     }
 
-    private static SavedRoutes stored() throws JsonException {
+    private static SavedRoutes routes() {
         var network = new AgentMessage.NetworkUpdate(NETWORK.id(), Optional.of(NETWORK), TASKS,
                 List.of());
         var web = new RouteTables.LocalTask(new TaskId("web"),
@@ -38,15 +39,16 @@ class SavedRoutesTest {
         KnownRoutes routes = KnownRoutes.NONE
                 .with(new AgentMessage.Networks(true, 4_789, List.of(network)))
                 .withObserved(List.of(web), List.of());
-        return SavedRoutes.fromBytes(routes.saved().toBytes());
+        return routes.saved();
     }
 
     @Test void lastReleaseCanReadThem() throws JsonException {
-        int needed = RecordCodec.release(stored());
+        int needed = RecordCodec.release(SavedRoutes.fromBytes(routes().toBytes()));
         assertTrue(needed <= Since.OLDEST_PEER, "they need release " + needed);
     }
 
-    @Test void onlyTheTaskWithAPortIsRoutedOutAfterARestart() throws JsonException {
-        assertEquals(TASKS, stored().restoredNetworks().networks().getFirst().endpoints());
+    @Test void onlyTheTaskWithAPortIsRoutedOutByAnOlderFile() throws JsonException {
+        SavedRoutes older = SavedRoutes.fromBytes(RecordCodec.toBytes(routes(), JsonView.node(9)));
+        assertEquals(TASKS, older.restoredNetworks().networks().getFirst().endpoints());
     }
 }
