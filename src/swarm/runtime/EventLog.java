@@ -45,11 +45,6 @@ public final class EventLog implements AutoCloseable {
     /// The first line, until another one follows it. Guarded by this.
     private Optional<String> heading = Optional.empty();
 
-    /// Creates a log without priorities.
-    public EventLog(PrintStream out, Consumer<Throwable> onFailure) {
-        this(out, false, onFailure);
-    }
-
     /// `onFailure` is called first with the cause of each warning. Every failure that a thread
     /// survives is reported here, so this is where a process can notice a fatal one.
     public EventLog(PrintStream out, boolean toJournal, Consumer<Throwable> onFailure) {

@@ -184,7 +184,9 @@ public final class SimulatedAgents implements AutoCloseable {
 
     /// The number of members that have all their standby links.
     long withStandbyLinks() {
-        return members.stream().filter(member -> member.link.hasStandbyLinks()).count();
+        return members.stream()
+                .filter(member -> member.standbyOpen.size() >= member.managers.size() - 1)
+                .count();
     }
 
     /// The times at which the members got their sessions, in ascending order.
@@ -217,6 +219,8 @@ public final class SimulatedAgents implements AutoCloseable {
         private final BlockingDeque<AgentInput> inputs = new LinkedBlockingDeque<>();
         /// The standby links of a member without tables, by address.
         private final Map<String, Link> standby = new ConcurrentHashMap<>();
+        /// The addresses to which `link` has reported an open standby link.
+        private final Set<String> standbyOpen = ConcurrentHashMap.newKeySet();
         /// Both are replaced when the member continues after a cut.
         private volatile ManagerLink link;
         private volatile Thread thread;
@@ -270,6 +274,9 @@ public final class SimulatedAgents implements AutoCloseable {
         /// reader yields, or its backlog would hold up the heartbeats of other members. The
         /// answer to a heartbeat does not wait for work that a host of its own would have done.
         private void receive(AgentInput input) {
+            if (input instanceof AgentInput.StandbyDialed dial && dial.open()) {
+                standbyOpen.add(dial.addr());
+            }
             if (input instanceof AgentInput.FromManager(AgentMessage.HeartbeatAck _)) {
                 inputs.addFirst(input);
             } else {

@@ -112,13 +112,14 @@ class BuildKeeperSlow {
         assertTrue(exists());
     }
 
-    @Test void holdOfAnEarlierVersionGetsItsPresentName() throws IOException {
+    @Test void buildOutlastsTheRemovalOfAnEarlierVersionsHold() throws IOException {
         dockerd.docker("tag", id, "swarm-held:" + shortId(id)).ok();
         engine.images().origins().rememberBuild(id);
         dockerd.docker("rmi", hold(id)).ok();
         dockerd.build("app", 1);
         leader.service("app", spec("app:latest@" + id));
         keeper.sweep(leader.view);
+        dockerd.docker("rmi", "swarm-held:" + shortId(id)).ok();
         assertEquals("[" + hold(id) + "]",
                 dockerd.docker("inspect", "-f", "{{.RepoTags}}", id).ok().text());
     }

@@ -22,6 +22,7 @@ import swarm.core.dispatcher.AgentId;
 import swarm.core.manager.ManagerInput;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.io.transport.ManagerLink;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.FrameChannel;
@@ -47,8 +48,8 @@ class AgentLinkTest {
         AgentLinkFixture.TestAgent agent = fixture.agent("w1", manager.addr());
         agent.link.redial(Optional.empty());
         agent.awaitUp();
-        agent.link.send(new AgentMessage.Heartbeat("s"));
-        assertEquals(new ManagerInput.FromAgent(W1, "127.0.0.1", new AgentMessage.Heartbeat("s")),
+        agent.link.send(TestMessages.heartbeat("s"));
+        assertEquals(new ManagerInput.FromAgent(W1, "127.0.0.1", TestMessages.heartbeat("s")),
                 manager.next());
         manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
         assertEquals(new AgentInput.FromManager(new AgentMessage.HeartbeatAck("s", 1_000, 0)),
@@ -93,7 +94,7 @@ class AgentLinkTest {
         AgentLinkFixture.TestAgent agent = fixture.agent("w1", first.addr(), second.addr());
         agent.link.redial(Optional.of(second.addr()));
         agent.awaitUp();
-        agent.link.send(new AgentMessage.Heartbeat("s"));
+        agent.link.send(TestMessages.heartbeat("s"));
         assertInstanceOf(ManagerInput.FromAgent.class, second.next());
     }
 
@@ -104,12 +105,12 @@ class AgentLinkTest {
         AgentLinkFixture.TestAgent agent = fixture.agent("w1", first.addr(), second.addr());
         agent.link.redial(Optional.empty());
         agent.awaitUp();
-        agent.link.send(new AgentMessage.Heartbeat("1"));
+        agent.link.send(TestMessages.heartbeat("1"));
         assertInstanceOf(ManagerInput.FromAgent.class, first.next());
         agent.link.redial(Optional.empty());
         assertEquals(new AgentInput.LinkUp(), agent.next());
         assertEquals(new ManagerInput.AgentDisconnected(W1), first.next(), "the old one is closed");
-        agent.link.send(new AgentMessage.Heartbeat("2"));
+        agent.link.send(TestMessages.heartbeat("2"));
         assertInstanceOf(ManagerInput.FromAgent.class, second.next());
         second.agentLinks.send(W1, new AgentMessage.HeartbeatAck("2", 1_000, 0));
         assertInstanceOf(AgentInput.FromManager.class, agent.next(), "and its end said nothing");
@@ -128,8 +129,8 @@ class AgentLinkTest {
         assertInstanceOf(AgentInput.LinkDown.class, agent.next());
         agent.link.redial(Optional.empty());
         agent.awaitUp();
-        agent.link.send(new AgentMessage.Heartbeat("s"));
-        assertEquals(new ManagerInput.FromAgent(W1, "127.0.0.1", new AgentMessage.Heartbeat("s")),
+        agent.link.send(TestMessages.heartbeat("s"));
+        assertEquals(new ManagerInput.FromAgent(W1, "127.0.0.1", TestMessages.heartbeat("s")),
                 second.next(), "and nothing was said before");
         assertEquals(1, second.links());
         agent.link.openStandbyLinks();
@@ -141,12 +142,12 @@ class AgentLinkTest {
         AgentLinkFixture.TestManager manager = fixture.manager("m1");
         AgentLinkFixture.TestAgent agent = fixture.agent("w1", manager.addr());
         agent.link.openStandbyLinks();
-        Lab.await("a link is in reserve at both ends",
-                () -> agent.link.hasStandbyLinks() && manager.links() == 1);
+        assertEquals(new AgentInput.StandbyDialed(manager.addr(), true), agent.next());
+        Lab.await("the manager has the link too", () -> manager.links() == 1);
         manager.endLinks();
         agent.link.redial(Optional.empty());
         agent.awaitUp();
-        agent.link.send(new AgentMessage.Heartbeat("s"));
+        agent.link.send(TestMessages.heartbeat("s"));
         assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
         assertEquals(2, manager.links());
     }
@@ -159,7 +160,7 @@ class AgentLinkTest {
         AgentLinkFixture.TestAgent agent = fixture.agent("w1", gone.addr(), manager.addr());
         agent.link.redial(Optional.of(gone.addr()));
         agent.awaitUp();
-        agent.link.send(new AgentMessage.Heartbeat("s"));
+        agent.link.send(TestMessages.heartbeat("s"));
         assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
     }
 
@@ -173,7 +174,7 @@ class AgentLinkTest {
                 agent.link.redial(dial == 5 ? Optional.of(manager.addr()) : Optional.empty());
             }
             agent.awaitUp();
-            agent.link.send(new AgentMessage.Heartbeat("s"));
+            agent.link.send(TestMessages.heartbeat("s"));
             assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
         }
     }
@@ -184,12 +185,12 @@ class AgentLinkTest {
         AgentLinkFixture.TestAgent agent = fixture.agent("w1", manager.addr());
         agent.link.redial(Optional.empty());
         agent.awaitUp();
-        agent.link.send(new AgentMessage.Heartbeat("s"));
+        agent.link.send(TestMessages.heartbeat("s"));
         assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
         manager.server.close();
         assertInstanceOf(AgentInput.LinkDown.class, agent.next());
         assertEquals(new ManagerInput.AgentDisconnected(W1), manager.next());
-        agent.link.send(new AgentMessage.Heartbeat("s"));
+        agent.link.send(TestMessages.heartbeat("s"));
     }
 
     @Test
@@ -200,14 +201,14 @@ class AgentLinkTest {
         for (AgentLinkFixture.TestAgent each : List.of(older, newer)) {
             each.link.redial(Optional.empty());
             each.awaitUp();
-            each.link.send(new AgentMessage.Heartbeat("s"));
+            each.link.send(TestMessages.heartbeat("s"));
             assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
         }
         older.link.close();
         manager.awaitEnds(1);
         manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
         assertInstanceOf(AgentInput.FromManager.class, newer.next());
-        newer.link.send(new AgentMessage.Heartbeat("t"));
+        newer.link.send(TestMessages.heartbeat("t"));
         assertInstanceOf(ManagerInput.FromAgent.class, manager.next(), "nothing came before it");
         newer.link.close();
         assertEquals(new ManagerInput.AgentDisconnected(W1), manager.next());
@@ -222,7 +223,7 @@ class AgentLinkTest {
         for (AgentLinkFixture.TestAgent each : List.of(first, copy)) {
             each.link.redial(Optional.empty());
             each.awaitUp();
-            each.link.send(new AgentMessage.Heartbeat("s"));
+            each.link.send(TestMessages.heartbeat("s"));
             assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
         }
         manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
@@ -241,9 +242,9 @@ class AgentLinkTest {
         AgentLinkFixture.TestAgent agent = fixture.ownAgent("m1", manager, other.addr());
         agent.link.redial(Optional.of(manager.addr()));
         agent.awaitUp();
-        agent.link.send(new AgentMessage.Heartbeat("s"));
+        agent.link.send(TestMessages.heartbeat("s"));
         assertEquals(new ManagerInput.FromAgent(M1, "10.0.0.1",
-                new AgentMessage.Heartbeat("s")), manager.next());
+                TestMessages.heartbeat("s")), manager.next());
         manager.agentLinks.send(M1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
         assertInstanceOf(AgentInput.FromManager.class, agent.next());
         agent.link.redial(Optional.of(other.addr()));
@@ -255,7 +256,7 @@ class AgentLinkTest {
     void linkOfAnAgentThatDoesNotReadIsClosedWithoutBlocking() throws Exception {
         AgentLinkFixture.TestManager manager = fixture.manager("m1");
         Link silent = foreign(manager);
-        silent.send(new AgentMessage.Heartbeat("s").toBytes(Since.RELEASE));
+        silent.send(TestMessages.heartbeat("s").toBytes(Since.RELEASE));
         assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
         AgentMessage.ToAgent large =
                 new AgentMessage.SessionRefused("s", "x".repeat(1 << 20), true);
@@ -288,7 +289,7 @@ class AgentLinkTest {
     void linkIsClosedTogetherWithALateReplacement() throws Exception {
         AgentLinkFixture.TestManager manager = fixture.manager("m1");
         Link good = foreign(manager);
-        good.send(new AgentMessage.Heartbeat("s").toBytes(Since.RELEASE));
+        good.send(TestMessages.heartbeat("s").toBytes(Since.RELEASE));
         assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
         Link late = foreign(manager);
         late.goodbye();

@@ -24,7 +24,7 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
         CRASH, CRASH_AT_OUTPUT, CRASH_LEADER, CRASH_ALL, FAIL_NEXT_LEADERS, PAUSE, PAUSE_LEADER,
         STALE_LEADER, PARTITION, ISOLATE, ONE_WAY, BRIDGE, FLAP, LOSS, DUPLICATE, DELAY,
         SLOW_DISK, FAILED_SYNC, CLOCK_LEAP, CLOCK_PACE,
-        ADD, PROMOTE, DEMOTE, REMOVE, CHANGES, TRANSFER, CAMPAIGN
+        ADD, PROMOTE, REMOVE, CHANGES, TRANSFER, REFUSED_DIAL
     }
 
     private final RaftWorld world;
@@ -85,13 +85,13 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
             case FAILED_SYNC -> failSync(likely, lastsUs);
             case CLOCK_LEAP -> victim.changeClock(1_000_000, random.nextLong(3 * SECOND_US));
             case CLOCK_PACE -> likely.changeClock(clockPace(), 0);
-            case ADD, PROMOTE, DEMOTE,
-                    REMOVE -> leader.ifPresent(node -> requestChange(kind, node));
+            case ADD, PROMOTE, REMOVE -> leader.ifPresent(node -> requestChange(kind, node));
             case CHANGES -> leader.ifPresent(node -> requestChanges(node, lastsUs));
             case TRANSFER -> leader.ifPresent(node -> node.put(new RaftInput.Transfer(
                     world.nextToken(), random.nextBoolean() ? Optional.empty()
                     : Optional.of(victim.id))));
-            case CAMPAIGN -> victim.put(new RaftInput.Campaign());
+            case REFUSED_DIAL ->
+                leader.ifPresent(node -> victim.put(new RaftInput.ConnectionRefused(node.id)));
         }
     }
 
@@ -217,7 +217,7 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
             side.add(leader.id);
             cut(Paths.betweenSides(side), lastsUs);
         }
-        List<Kind> kinds = List.of(Kind.ADD, Kind.PROMOTE, Kind.DEMOTE, Kind.REMOVE, Kind.REMOVE);
+        List<Kind> kinds = List.of(Kind.ADD, Kind.PROMOTE, Kind.REMOVE, Kind.REMOVE);
         for (int i = 1 + random.nextInt(5); i > 0; i--) {
             Kind kind = kinds.get(random.nextInt(kinds.size()));
             later(random.nextLong(lastsUs == 0 ? 1 : SECOND_US), () -> {
@@ -239,8 +239,6 @@ final class RaftFaults extends FaultSchedule<RaftFaults.Kind> {
         } else if (kind == Kind.PROMOTE && !learners.isEmpty()) {
             MemberId learner = learners.get(random.nextInt(learners.size()));
             world.requestChange(leader, new Configuration.Promote(learner));
-        } else if (kind == Kind.DEMOTE && now.voters().size() > 2) {
-            world.requestChange(leader, new Configuration.Demote(voter));
         } else if (kind == Kind.REMOVE && now.voters().size() > 2) {
             world.requestChange(leader, new Configuration.Remove(voter));
         }

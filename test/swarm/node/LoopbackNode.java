@@ -46,7 +46,7 @@ final class LoopbackNode implements AutoCloseable {
     final Lifecycle lifecycle;
     final StateDir dir;
     private final EventLog log =
-            new EventLog(new PrintStream(OutputStream.nullOutputStream()), _ -> { });
+            new EventLog(new PrintStream(OutputStream.nullOutputStream()), false, _ -> { });
 
     LoopbackNode(Path state) throws IOException {
         dir = StateDir.open(state);

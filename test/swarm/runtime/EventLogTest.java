@@ -36,7 +36,7 @@ final class EventLogTest {
     @Test void unreadLinesDoNotBlockAndAreCounted() throws IOException {
         Pipe pipe = new Pipe();
         int more = 2 * EventLog.LINES_MAX;
-        try (EventLog log = new EventLog(new PrintStream(pipe, true), _ -> { })) {
+        try (EventLog log = new EventLog(new PrintStream(pipe, true), false, _ -> { })) {
             for (int i = 0; i < more; i++) {
                 log.info("line " + i);
             }
@@ -56,7 +56,7 @@ final class EventLogTest {
 
     @Test void eventsThatOutsidersCauseAreRateLimited() {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        try (EventLog log = new EventLog(new PrintStream(output, true), _ -> { })) {
+        try (EventLog log = new EventLog(new PrintStream(output, true), false, _ -> { })) {
             for (int i = 0; i < 1_000; i++) {
                 log.warnRateLimited("a connection", new IOException("cause " + i));
             }
@@ -88,7 +88,7 @@ final class EventLogTest {
 
     @Test void bugIsLoggedWithItsStackTraceAndCauses() {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        try (EventLog log = new EventLog(new PrintStream(output, true), _ -> { })) {
+        try (EventLog log = new EventLog(new PrintStream(output, true), false, _ -> { })) {
             log.warn("a step", new IllegalStateException("outer", new IOException("inner")));
         }
         String text = output.toString();

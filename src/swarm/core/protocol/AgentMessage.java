@@ -78,12 +78,7 @@ public sealed interface AgentMessage {
     /// `wallClock` is the node's time of day, which serves only to name a wrong clock.
     /// `unreachable` has the addresses of the managers to which it cannot open a standby link.
     record Heartbeat(String session, @Since(5) Optional<Instant> wallClock,
-            @Since(9) List<String> unreachable) implements ToManager {
-        /// A heartbeat without the time.
-        public Heartbeat(String session) {
-            this(session, Optional.empty(), List.of());
-        }
-    }
+            @Since(9) List<String> unreachable) implements ToManager { }
 
     /// Reports a change of the node's engine or machine.
     @JsonName("Described") record UpdateDescription(String session, Node.Description description)
@@ -154,7 +149,7 @@ public sealed interface AgentMessage {
     /// The tasks behind the swarm's published ports, for every node: all of them, or the changes.
     /// Sent before the task changes that belong to it, so that no task is stopped while it still
     /// gets connections. Sent completely whenever all tasks are. `withdrawn` is empty in saved
-    /// routes, and from a leader of version 0.10.
+    /// routes.
     @JsonName("Published") record PortBackends(boolean all, List<Backend> backends,
             List<TaskId> gone, @Since(10) Optional<Withdrawn> withdrawn) implements ToAgent {
         /// A message that says nothing about withdrawn tasks.

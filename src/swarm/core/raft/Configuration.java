@@ -37,9 +37,6 @@ public record Configuration(List<MemberId> voters, List<MemberId> learners) {
     /// Makes a learner a voter.
     public record Promote(MemberId member) implements Change {}
 
-    /// Makes a voter a learner.
-    public record Demote(MemberId member) implements Change {}
-
     /// Removes a member.
     public record Remove(MemberId member) implements Change {}
 
@@ -53,11 +50,9 @@ public record Configuration(List<MemberId> voters, List<MemberId> learners) {
                 Optional.of(new Configuration(voters, with(learners, member)));
             case Promote _ when learners.contains(member) ->
                 Optional.of(new Configuration(with(voters, member), without(learners, member)));
-            case Demote _ when isVoter(member) && otherVoters ->
-                Optional.of(new Configuration(without(voters, member), with(learners, member)));
             case Remove _ when contains(member) && otherVoters ->
                 Optional.of(new Configuration(without(voters, member), without(learners, member)));
-            case AddLearner _, Promote _, Demote _, Remove _ -> Optional.empty();
+            case AddLearner _, Promote _, Remove _ -> Optional.empty();
         };
     }
 

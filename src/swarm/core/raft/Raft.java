@@ -60,7 +60,6 @@ public final class Raft {
             case RaftInput.ConnectionClosed(MemberId peer) -> onConnectionClosed(peer);
             case RaftInput.ConnectionRefused(MemberId peer) -> onConnectionRefused(peer);
             case RaftInput.SetTimeouts set -> setTimeouts(set);
-            case RaftInput.Campaign _ -> onCampaign();
             case RaftInput.Request request -> state.role().onRequest(request);
         }
         List<RaftOutput> outputs = state.finish();
@@ -200,12 +199,6 @@ public final class Raft {
     private boolean isLostLeader(MemberId peer) {
         return state.role() instanceof Follower follower && !state.leaderHint()
                 && follower.leader().equals(Optional.of(peer));
-    }
-
-    private void onCampaign() {
-        if (state.canCampaign() && !(state.role() instanceof Leader)) {
-            Candidate.startPreVote(state);
-        }
     }
 
     private void setTimeouts(RaftInput.SetTimeouts set) {

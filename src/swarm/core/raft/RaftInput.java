@@ -41,9 +41,6 @@ public sealed interface RaftInput {
     /// them (Raft §5.6).
     record SetTimeouts(NodeTimeouts timeouts) implements RaftInput {}
 
-    /// Start an election now, after a pre-vote. Used by tests.
-    record Campaign() implements RaftInput {}
-
     /// A request that only a leader can serve. Answered by Accepted,
     /// ReadReady, Transferred or Refused.
     sealed interface Request extends RaftInput {

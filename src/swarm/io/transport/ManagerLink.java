@@ -102,11 +102,6 @@ public final class ManagerLink implements AutoCloseable {
         });
     }
 
-    /// Whether there is a standby link to each of these managers.
-    public boolean hasStandbyLinks() {
-        return others().stream().allMatch(standbyLinks::has);
-    }
-
     private List<String> others() {
         List<String> managers = context.managers().get();
         return ask(() -> policy.standbyAddresses(managers));

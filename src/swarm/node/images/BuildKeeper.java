@@ -31,8 +31,6 @@ public final class BuildKeeper {
     /// The digests that the view with the index `namedAt` names. The index is -1 before the first.
     private Set<String> named = new TreeSet<>();
     private long namedAt = -1;
-    /// Whether the holds of earlier versions have their present name.
-    private boolean renamed;
 
     public BuildKeeper(DockerImages images, Supplier<Optional<View>> latest) {
         this.images = images;
@@ -44,10 +42,6 @@ public final class BuildKeeper {
         List<String> builds = images.origins().rememberedBuilds();
         if (builds.isEmpty()) {
             return;
-        }
-        if (!renamed) {
-            images.holds().renameFormer();
-            renamed = true;
         }
         Set<String> held = new TreeSet<>(images.holds().all());
         held.retainAll(builds);

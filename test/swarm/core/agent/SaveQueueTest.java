@@ -14,6 +14,7 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 
 /// Which outputs of an agent wait for its disk.
 class SaveQueueTest {
@@ -44,7 +45,7 @@ class SaveQueueTest {
 
     @Test void heartbeatsAndNewsOfACrashPassASave() {
         List<AgentOutput> passing = List.of(new AgentOutput.Call(2, new EngineCall.Describe()),
-                new AgentOutput.ToManager(new AgentMessage.Heartbeat("s")),
+                new AgentOutput.ToManager(TestMessages.heartbeat("s")),
                 new AgentOutput.Call(3, new EngineCall.Inspect("c", false)),
                 report(TaskState.FAILED),
                 new AgentOutput.Redial("why", Optional.empty()));

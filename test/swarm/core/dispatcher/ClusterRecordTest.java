@@ -10,6 +10,7 @@ import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.model.TlsInfo;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.core.store.Change;
 import swarm.json.JsonException;
 import swarm.json.RecordCodec;
@@ -21,7 +22,7 @@ class ClusterRecordTest extends DispatcherFixture {
     void heartbeatIntervalHasAMinimum() throws JsonException {
         heartbeatMs(10);
         String session = register();
-        receive(N1, new AgentMessage.Heartbeat(session));
+        receive(N1, TestMessages.heartbeat(session));
         assertTrue(settle().contains(new AgentMessage.HeartbeatAck(session, 250, 0)));
     }
 

@@ -23,6 +23,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.core.store.Transaction;
@@ -54,7 +55,7 @@ class DispatcherTest extends DispatcherFixture {
     void registeringTwiceGivesAnotherSession() {
         String first = register();
         assertTrue(!first.equals(register()));
-        receive(N1, new AgentMessage.Heartbeat(first));
+        receive(N1, TestMessages.heartbeat(first));
         assertEquals(List.of(new AgentMessage.SessionRefused(first, "session invalid", true)),
                 settle());
     }
@@ -62,7 +63,7 @@ class DispatcherTest extends DispatcherFixture {
     @Test
     void followerNamesTheLeaderAndKeepsTheSession() {
         assertEquals(new AgentMessage.NotLeader("s", "10.0.0.2:2377"), Dispatcher.notLeading(
-                new AgentMessage.Heartbeat("s"), "10.0.0.2:2377"));
+                TestMessages.heartbeat("s"), "10.0.0.2:2377"));
         assertEquals(new AgentMessage.NotLeader("", ""), Dispatcher.notLeading(
                 new AgentMessage.Register(DESCRIPTION), ""));
     }
@@ -101,7 +102,7 @@ class DispatcherTest extends DispatcherFixture {
                 .contains("10.0.0.1"), sessionRefused.reason());
         dispatcher.onLinkClosed(copy);
         dispatcher.onMessage(copy, "10.0.0.2", asks, now);
-        receive(N1, new AgentMessage.Heartbeat(session));
+        receive(N1, TestMessages.heartbeat(session));
         assertEquals(new AgentMessage.HeartbeatAck(session, 1_000, 0), settle().getFirst());
         dispatcher.onLinkClosed(agent(N1));
         dispatcher.onMessage(copy, "10.0.0.2", asks, now);
@@ -116,7 +117,7 @@ class DispatcherTest extends DispatcherFixture {
         String session = register();
         for (int beat = 0; beat < 20; beat++) {
             pass(1_000);
-            receive(N1, new AgentMessage.Heartbeat(session));
+            receive(N1, TestMessages.heartbeat(session));
             assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000, 0)), settle());
         }
         assertEquals(Node.State.READY, node(committed).status().state());
@@ -130,7 +131,7 @@ class DispatcherTest extends DispatcherFixture {
         pass(200);
         assertEquals(new Node.Status(Node.State.DOWN, "heartbeat failure", "10.0.0.1"),
                 node(latestView).status());
-        receive(N1, new AgentMessage.Heartbeat(session));
+        receive(N1, TestMessages.heartbeat(session));
         assertEquals(List.of(new AgentMessage.SessionRefused(session, "session invalid", true)),
                 settle());
     }
@@ -188,7 +189,7 @@ class DispatcherTest extends DispatcherFixture {
         round();
         assertEquals(Node.State.READY, node(latestView).status().state());
         pass(1_500);
-        receive(N1, new AgentMessage.Heartbeat(session));
+        receive(N1, TestMessages.heartbeat(session));
         pass(2_500);
         assertEquals(Node.State.READY, node(latestView).status().state());
     }
@@ -306,7 +307,7 @@ class DispatcherTest extends DispatcherFixture {
         for (int second = 0; second < 5; second++) {
             assertTrue(nextMessages().stream().noneMatch(AgentMessage.AssignAll.class::isInstance));
             now += 1_000;
-            receive(N1, new AgentMessage.Heartbeat(session));
+            receive(N1, TestMessages.heartbeat(session));
             round();
         }
         List<AgentMessage.ToAgent> messages = nextMessages();
@@ -419,7 +420,7 @@ class DispatcherTest extends DispatcherFixture {
         String session = register();
         Node.Status left = new Node.Status(Node.State.DOWN, Phrases.LEFT, "10.0.0.1");
         change(new Change.Update(node(latestView).withStatus(left)));
-        receive(N1, new AgentMessage.Heartbeat(session));
+        receive(N1, TestMessages.heartbeat(session));
         receive(N1, new AgentMessage.UpdateDescription(session, DESCRIPTION));
         settle();
         pass(60_000);
@@ -483,7 +484,7 @@ class DispatcherTest extends DispatcherFixture {
     @Test
     void newAddressOfANodeIsStored() {
         String session = register();
-        dispatcher.onMessage(agent(N1), "10.0.0.7", new AgentMessage.Heartbeat(session), now);
+        dispatcher.onMessage(agent(N1), "10.0.0.7", TestMessages.heartbeat(session), now);
         settle();
         assertEquals("10.0.0.7", node(committed).status().addr());
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.model.Node;
-import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.core.store.Change;
 
 /// The state of a node after it returns, and how long it has that state.
@@ -18,7 +18,7 @@ class FlapDampingTest extends DispatcherFixture {
     /// Sends heartbeats for this time.
     private void heartbeatFor(String session, long seconds) {
         for (long second = 0; second < seconds; second++) {
-            receive(N1, new AgentMessage.Heartbeat(session));
+            receive(N1, TestMessages.heartbeat(session));
             settle();
             pass(1_000);
         }

@@ -10,6 +10,7 @@ import sim.TestObjects;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.core.store.Change;
 
 /// The cost of a heartbeat for the leader: thousands of nodes send one every second.
@@ -45,7 +46,7 @@ class HeartbeatCostTest extends DispatcherFixture {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 20; i++) {
             long before = memory.getCurrentThreadAllocatedBytes();
-            receive(N1, new AgentMessage.Heartbeat(session));
+            receive(N1, TestMessages.heartbeat(session));
             assertEquals(1, settle().size());
             least = Math.min(least, memory.getCurrentThreadAllocatedBytes() - before);
         }

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.model.Node;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.core.store.Change;
 
 /// The heartbeat period of a swarm that grows, shrinks and changes its leader.
@@ -21,7 +22,7 @@ class HeartbeatPeriodTest extends DispatcherFixture {
 
     /// Sends a heartbeat, and returns the period in its answer.
     private long beat(String session) {
-        receive(N1, new AgentMessage.Heartbeat(session));
+        receive(N1, TestMessages.heartbeat(session));
         return ((AgentMessage.HeartbeatAck) settle().getFirst()).heartbeatMs();
     }
 

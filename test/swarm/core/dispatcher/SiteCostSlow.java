@@ -26,6 +26,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.core.store.Transaction;
@@ -208,7 +209,7 @@ class SiteCostSlow extends DispatcherFixture {
     private void pass(long ms, boolean heartbeats) {
         for (long end = now + ms; now < end; now += 100, run()) {
             if (heartbeats) {
-                sessions.forEach((node, id) -> send(node, new AgentMessage.Heartbeat(id)));
+                sessions.forEach((node, id) -> send(node, TestMessages.heartbeat(id)));
             }
         }
     }

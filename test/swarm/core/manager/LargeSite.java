@@ -31,6 +31,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
 import swarm.core.store.Store;
@@ -315,7 +316,7 @@ public final class LargeSite {
         if (now >= heartbeatAt) {
             heartbeatAt = now + 1_000;
             agents.stream().filter(agent -> !agent.session.isEmpty())
-                    .forEach(agent -> agent.send(new AgentMessage.Heartbeat(agent.session)));
+                    .forEach(agent -> agent.send(TestMessages.heartbeat(agent.session)));
         }
         for (int left = inbox.size(); left > 0; left--) {
             step(inbox.removeFirst());

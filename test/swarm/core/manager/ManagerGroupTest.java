@@ -21,6 +21,7 @@ import swarm.core.dispatcher.AgentId;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.Message;
@@ -68,7 +69,7 @@ final class ManagerGroupTest {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 20; i++) {
             follower.mailbox.add(new ManagerInput.FromAgent(new AgentId(new NodeId("worker1"), "b"),
-                    "10.1.0.1", new AgentMessage.Heartbeat("s")));
+                    "10.1.0.1", TestMessages.heartbeat("s")));
             long before = memory.getCurrentThreadAllocatedBytes();
             follower.runRound(managers.now, TestManagers.BEGIN);
             least = Math.min(least, memory.getCurrentThreadAllocatedBytes() - before);

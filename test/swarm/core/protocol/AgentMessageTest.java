@@ -53,7 +53,7 @@ class AgentMessageTest {
                 .withRun(3);
         List<AgentMessage.ToManager> all = List.of(
                 new AgentMessage.Register(description),
-                new AgentMessage.Heartbeat("s"),
+                TestMessages.heartbeat("s"),
                 new AgentMessage.UpdateDescription("s", description),
                 new AgentMessage.UpdateTaskStatus("s", 9, List.of(
                         new AgentMessage.StatusReport(new TaskId("t1"), failed),
@@ -134,7 +134,7 @@ class AgentMessageTest {
                     bytes.getBytes(StandardCharsets.UTF_8)), bytes);
         }
         assertThrows(JsonException.class, () -> AgentMessage.ToAgent.fromBytes(
-                new AgentMessage.Heartbeat("s").toBytes(Since.RELEASE)),
+                TestMessages.heartbeat("s").toBytes(Since.RELEASE)),
                 "a message of the other side");
     }
 

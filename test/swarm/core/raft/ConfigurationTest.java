@@ -21,8 +21,6 @@ public final class ConfigurationTest {
                 five.apply(new Configuration.AddLearner(TestServer.id(6))));
         assertEquals(Optional.of(new Configuration(TestServer.ids(1, 2, 3, 4), TestServer.ids(5))),
                 five.apply(new Configuration.Promote(TestServer.id(4))));
-        assertEquals(Optional.of(new Configuration(TestServer.ids(1, 3), TestServer.ids(2, 4, 5))),
-                five.apply(new Configuration.Demote(TestServer.id(2))));
         assertEquals(Optional.of(new Configuration(TestServer.ids(1, 3), TestServer.ids(4, 5))),
                 five.apply(new Configuration.Remove(TestServer.id(2))));
         assertEquals(Optional.of(new Configuration(TestServer.ids(1, 2, 3), TestServer.ids(4))),
@@ -34,7 +32,6 @@ public final class ConfigurationTest {
         assertTrue(five.apply(new Configuration.AddLearner(TestServer.id(4))).isEmpty());
         assertTrue(five.apply(new Configuration.Promote(TestServer.id(1))).isEmpty());
         assertTrue(five.apply(new Configuration.Promote(TestServer.id(9))).isEmpty());
-        assertTrue(five.apply(new Configuration.Demote(TestServer.id(4))).isEmpty());
         assertTrue(five.apply(new Configuration.Remove(TestServer.id(9))).isEmpty());
     }
 
@@ -42,7 +39,6 @@ public final class ConfigurationTest {
     @Test void lastVoterCannotBeRemoved() {
         Configuration one = new Configuration(TestServer.ids(1), TestServer.ids(2));
         assertTrue(one.apply(new Configuration.Remove(TestServer.id(1))).isEmpty());
-        assertTrue(one.apply(new Configuration.Demote(TestServer.id(1))).isEmpty());
     }
 
     @Test void configurationIsReadBack() {

@@ -439,7 +439,7 @@ public final class PaperTest {
         @Test void leaderDoesNotCampaign() {
             TestServer server = new TestServer(TestServer.log(3, 1, 1));
             server.lead(2);
-            assertTrue(server.step(new RaftInput.Campaign()).isEmpty());
+            assertTrue(server.step(new RaftInput.ConnectionRefused(TestServer.id(3))).isEmpty());
             assertTrue(server.raft.isLeader());
         }
 

@@ -109,6 +109,5 @@ final class SoleVoterTest {
                 new Raft(TestServer.CONFIG, TestServer.id(1), TestServer.EMPTY, new Random(1), 0);
         assertEquals(Long.MAX_VALUE, raft.deadline());
         assertTrue(raft.step(1_000_000, new RaftInput.Tick()).isEmpty());
-        assertTrue(raft.step(1_000_000, new RaftInput.Campaign()).isEmpty());
     }
 }

@@ -12,6 +12,7 @@ import swarm.core.dispatcher.AgentId;
 import swarm.core.manager.ManagerInput;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.io.wire.FrameChannel;
 import swarm.json.Since;
 import swarm.runtime.IoAction;
@@ -19,7 +20,7 @@ import swarm.runtime.IoAction;
 /// The order in which a manager learns of an agent's messages and of the ends of its links.
 class AgentLinksTest {
     private static final AgentId AGENT = new AgentId(new NodeId("w1"), "boot");
-    private static final AgentMessage.ToManager HEARTBEAT = new AgentMessage.Heartbeat("s");
+    private static final AgentMessage.ToManager HEARTBEAT = TestMessages.heartbeat("s");
 
     /// A link with one heartbeat, whose reader waits for `delay` before it gets that.
     private static final class SlowLink implements FrameChannel {

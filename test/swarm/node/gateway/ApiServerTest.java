@@ -24,7 +24,7 @@ class ApiServerTest {
         Files.createFile(dir.resolve("socket"));
         try (StateDir state = StateDir.open(dir.resolve("state"));
                 EngineGateway gateway = EngineGateway.open("none", dir.resolve("socket"), state);
-                EventLog log = new EventLog(System.err, _ -> { });
+                EventLog log = new EventLog(System.err, false, _ -> { });
                 Lifecycle lifecycle = new Lifecycle(new NodeContext(state,
                         new SecureRandom(), gateway.engine(), () -> "one", log, _ -> { }))) {
             assertEquals("one", new ApiServer(lifecycle, gateway, List::of).info().str("Name"));

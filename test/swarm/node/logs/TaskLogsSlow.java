@@ -55,7 +55,8 @@ final class TaskLogsSlow {
     void tasksBeyondTheLimitAreNamed() {
         CountDownLatch released = new CountDownLatch(1);
         Queue<String> lines = new ConcurrentLinkedQueue<>();
-        EventLog log = new EventLog(new PrintStream(OutputStream.nullOutputStream()), _ -> { });
+        EventLog log =
+                new EventLog(new PrintStream(OutputStream.nullOutputStream()), false, _ -> { });
         try (log; StreamSender streams = new StreamSender(() -> null, log)) {
             TaskLogs logs = new TaskLogs(new NodeId("n1"), new Following(released), streams);
             logs.copy(IntStream.range(0, LIMIT + 2).mapToObj(i -> new AgentMessage.LogSource(

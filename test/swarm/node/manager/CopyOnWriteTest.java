@@ -138,7 +138,7 @@ class CopyOnWriteTest {
         StateFiles files = new StateFiles(refusing(Disk.class, new SimDisk(4)));
         List<ManagerAddress> managers = List.of(new ManagerAddress(1, "10.0.0.1:2377"));
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        try (EventLog log = new EventLog(new PrintStream(output, true), _ -> { })) {
+        try (EventLog log = new EventLog(new PrintStream(output, true), false, _ -> { })) {
             RemoteManagers remote = RemoteManagers.open(files, log);
             full = true;
             remote.replace(managers);
@@ -165,7 +165,7 @@ class CopyOnWriteTest {
         String next = RootCa.generate(Instant.EPOCH, random).certificate().pem();
         full = true;
         RetriedWrite root = new RetriedWrite("unsaved",
-                new EventLog(new PrintStream(new ByteArrayOutputStream()), _ -> { }));
+                new EventLog(new PrintStream(new ByteArrayOutputStream()), false, _ -> { }));
         root.run(() -> credentials.replaceRoot(next));
         root.retry();
         assertTrue(root.pending());

@@ -16,7 +16,7 @@ class RemoteManagersTest {
     @Test void onlyOtherManagersAreSavedAndNotAnotherOrder() throws IOException {
         SimDisk disk = new SimDisk(1);
         List<ManagerAddress> both = List.of(new ManagerAddress(2, "b"), new ManagerAddress(1, "a"));
-        try (EventLog log = new EventLog(System.err, _ -> { })) {
+        try (EventLog log = new EventLog(System.err, false, _ -> { })) {
             RemoteManagers managers = RemoteManagers.open(new StateFiles(disk), log);
             managers.replace(both);
             disk.slowSync(1);
@@ -30,7 +30,7 @@ class RemoteManagersTest {
 
     @Test void addressOfAJoinStaysUntilTheRecordedOnesChange() throws IOException {
         StateFiles files = new StateFiles(new SimDisk(1));
-        try (EventLog log = new EventLog(System.err, _ -> { })) {
+        try (EventLog log = new EventLog(System.err, false, _ -> { })) {
             RemoteManagers managers = RemoteManagers.open(files, log);
             managers.replace(List.of(new ManagerAddress(1, "dead")));
             managers.addReached("typed");

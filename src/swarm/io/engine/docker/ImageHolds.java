@@ -28,7 +28,7 @@ import swarm.runtime.Time;
 public final class ImageHolds {
     /// No registry can have this host name (RFC 2606 §2).
     private static final String REPOSITORY = "0-0.invalid/swarm-held";
-    /// The name until version 0.9.0, for which a prune removed most tags of users.
+    /// The name until version 0.9.0. Such a tag stays, but does not count as a tag of the user.
     private static final String FORMER_REPOSITORY = "swarm-held";
     private static final int EMPTY_TAR_BYTES = 1_024;
     private static final Timeouts CALL = new Timeouts(2_000, 30_000, 10_000);
@@ -46,7 +46,9 @@ public final class ImageHolds {
 
     /// Returns the ids of the images that are held now.
     public List<String> all() throws IOException {
-        return taggedIn(REPOSITORY);
+        Json filters = Json.obj().with("reference", Json.arr(List.of(REPOSITORY)));
+        return api.ask("/images/json?filters=" + Request.escaped(filters.text())).expect(200)
+                .json().asArr().stream().map(image -> image.asObj().str("Id")).toList();
     }
 
     /// Gives an image a hold if it needs one, and otherwise removes its hold. It may be gone.
@@ -90,7 +92,8 @@ public final class ImageHolds {
                     + Request.escaped(REPOSITORY) + "&tag=" + tag(id), Headers.NONE,
                     new byte[EMPTY_TAR_BYTES])).expect(200);
         }
-        untag(REPOSITORY, id);
+        api.call(CALL, "DELETE", DockerImages.path(REPOSITORY + ":" + tag(id)))
+                .expect(200, 404, 409);
     }
 
     /// Removes all holds if that deletes nothing. Only a manager knows which builds are needed.
@@ -99,14 +102,6 @@ public final class ImageHolds {
             for (String id : all()) {
                 release(id);
             }
-        }
-    }
-
-    /// Gives the holds of earlier versions their present name.
-    public synchronized void renameFormer() throws IOException {
-        for (String id : taggedIn(FORMER_REPOSITORY)) {
-            keep(id);
-            untag(FORMER_REPOSITORY, id);
         }
     }
 
@@ -128,17 +123,6 @@ public final class ImageHolds {
             Time.await(events, deadline, () -> lost);
             lost = false;
         }
-    }
-
-    private List<String> taggedIn(String repository) throws IOException {
-        Json filters = Json.obj().with("reference", Json.arr(List.of(repository)));
-        return api.ask("/images/json?filters=" + Request.escaped(filters.text())).expect(200)
-                .json().asArr().stream().map(image -> image.asObj().str("Id")).toList();
-    }
-
-    private void untag(String repository, String id) throws IOException {
-        api.call(CALL, "DELETE", DockerImages.path(repository + ":" + tag(id)))
-                .expect(200, 404, 409);
     }
 
     private static String tag(String id) {
