@@ -43,8 +43,8 @@ import java.util.function.ToIntFunction;
 /// - Names and enum constants match in any case, as in Go. `null` counts as absent.
 /// - An absent component gets the empty value of its type. For a record this is a record of such
 ///   components. If there is no empty value (enums, sealed families), the input is rejected.
-/// - Unknown fields that are set are rejected in the log. In the API they are rejected only if the
-///   record lists them as `@Unsupported`, and ignored otherwise.
+/// - Unknown fields that are set are rejected in the log. In the API and in a node's own files they
+///   are rejected only if the record lists them as `@Unsupported`, and ignored otherwise.
 /// - If a record's constructor throws `IllegalArgumentException`, this becomes a `JsonException`.
 ///
 /// Only this class uses reflection. Each class is analysed once. An unsupported type is a bug, and
@@ -66,6 +66,12 @@ public final class RecordCodec {
 
     public static <T> T fromBytes(Class<T> type, byte[] utf8) throws JsonException {
         return fromJson(type, Json.parse(utf8), JsonView.LOG);
+    }
+
+    /// Like [#fromBytes], but ignores unknown fields as the API does. This is for a file that a
+    /// later release may have written, and whose known fields are right without the others.
+    public static <T> T fromBytesLeniently(Class<T> type, byte[] utf8) throws JsonException {
+        return fromJson(type, Json.parse(utf8), JsonView.API);
     }
 
     public static Json toJson(Record value, JsonView jsonView) {

@@ -11,7 +11,9 @@ import java.lang.annotation.Target;
 /// marked `@Since(Since.RELEASE)`, with the number instead of the name. `StoredTypesTest`
 /// compares the data with that of each earlier release, and fails if a mark is missing.
 ///
-/// If nothing is set in such a component, every release can read the value.
+/// If nothing is set in such a component, every release can read the value. From release 11 on, a
+/// node also ignores such a component in most of its own files, see
+/// [RecordCodec#fromBytesLeniently].
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD, ElementType.TYPE})
 public @interface Since {

@@ -27,9 +27,9 @@ public record SavedTasks(List<SavedTask> tasks) {
     /// Takes the place of a registry login. An engine reads it as no login: `{"withheld":true}`.
     static final String WITHHELD = "eyJ3aXRoaGVsZCI6dHJ1ZX0=";
 
-    /// Earlier versions read the file when a node returns to them, and refuse a field that they do
-    /// not know. So a line has only the fields that they write. If there are later ones, the whole
-    /// line is repeated in a label of the task.
+    /// Versions up to 0.11.0 read the file when a node returns to them, and refuse a field that
+    /// they do not know. So a line has only the fields that they write. If there are later ones,
+    /// the whole line is repeated in a label of the task.
     private static final JsonView FORMAT = JsonView.node(3);
     private static final String WHOLE_LABEL = "swarm.whole";
     private static final String BOOT_LABEL = "swarm.boot";
@@ -60,11 +60,11 @@ public record SavedTasks(List<SavedTask> tasks) {
     }
 
     private static Line parse(String line) throws JsonException {
-        return RecordCodec.fromBytes(Line.class, line.getBytes(StandardCharsets.UTF_8));
+        return RecordCodec.fromBytesLeniently(Line.class, line.getBytes(StandardCharsets.UTF_8));
     }
 
     /// Returns a line with the later fields from its label. These are dropped if an earlier version
-    /// has changed the line since, or if they are of a later version than this one.
+    /// has changed the line since, or if one has a value that this version does not know.
     private static Line whole(Line read) {
         SortedMap<String, String> labels = new TreeMap<>(read.task.labels());
         String label = Objects.requireNonNullElse(labels.remove(WHOLE_LABEL), "");
@@ -90,6 +90,7 @@ public record SavedTasks(List<SavedTask> tasks) {
             task = task.withSpec(
                     task.spec().withContainer(task.spec().container().withRegistryAuth(WITHHELD)));
         }
+        // COMPAT(0.13.0): write the whole line in place of its label, which is then only read.
         Line whole = new Line(task, saved.status);
         if (RecordCodec.release(whole) > FORMAT.release()) {
             SortedMap<String, String> withWhole = new TreeMap<>(labels);

@@ -6,7 +6,8 @@ import swarm.core.model.Epoch;
 import swarm.core.model.NodeId;
 import swarm.json.Since;
 
-/// The content of `epoch.json`.
+/// The content of `epoch.json`. Unlike the node's other files it is read strictly: a skipped field
+/// could let the node follow a swarm that it has refused.
 ///
 /// @param epoch   the followed epoch
 /// @param before  the epoch of the node's own log, if that is a different one

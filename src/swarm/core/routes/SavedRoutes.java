@@ -22,7 +22,7 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
     ///
     /// @throws JsonException if the bytes are something else
     public static SavedRoutes fromBytes(byte[] saved) throws JsonException {
-        return RecordCodec.fromBytes(SavedRoutes.class, saved);
+        return RecordCodec.fromBytesLeniently(SavedRoutes.class, saved);
     }
 
     /// Returns the networks, with the virtual addresses that their tasks show. Files of 0.11.0 and
@@ -53,7 +53,8 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
                 saved.running(), saved.attached(), saved.created(), saved.routedOut() || hasPorts);
     }
 
-    /// Leaves out what the last release would reject, such as [NetworkEndpoint#routedOut].
+    /// Leaves out the fields of this release.
+    /// COMPAT(0.13.0): write them all, because only 0.11.0 and older reject unknown fields.
     public byte[] toBytes() {
         return RecordCodec.toBytes(this, JsonView.node(Since.OLDEST_PEER));
     }

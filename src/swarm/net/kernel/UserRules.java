@@ -19,6 +19,8 @@ import swarm.core.routes.RouteTables;
 /// A rule in DOCKER-USER is taken to mean what it does in Docker's swarm. There a forwarded packet
 /// keeps its port. Here it has another port, and mostly an address of the tunnel. So both packets
 /// are followed through the chain: for a stranger, and for each client that a rule names.
+///
+/// This interpreter of iptables is frozen: it gets no new cases.
 public final class UserRules {
     private static final String CHAIN = "DOCKER-USER";
     private static final String FOR_TUNNEL = "iptables -I " + CHAIN + " -i " + PortTunnel.DEVICE;

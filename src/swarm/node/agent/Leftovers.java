@@ -63,7 +63,7 @@ public final class Leftovers implements AutoCloseable {
         try {
             Optional<byte[]> saved = host.files().read(StateDir.LEFTOVERS);
             if (saved.isPresent()) {
-                left = RecordCodec.fromBytes(FileContent.class, saved.get());
+                left = RecordCodec.fromBytesLeniently(FileContent.class, saved.get());
                 current.ifPresent(this::spare);
                 retries.execute(this::retry);
             }

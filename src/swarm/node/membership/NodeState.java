@@ -52,7 +52,8 @@ public record NodeState(NodeId node, String cluster, long joinedMs, long raftId,
     /// Returns the membership in the state directory; empty if the node is in no swarm.
     public static Optional<NodeState> read(StateFiles files) throws IOException {
         return NodeFiles.read(files, StateDir.NODE,
-                bytes -> RecordCodec.fromBytes(NodeState.class, bytes)).map(NodeState::withPort);
+                bytes -> RecordCodec.fromBytesLeniently(NodeState.class, bytes))
+                .map(NodeState::withPort);
     }
 
     /// Adds the port if it is missing: the first release used one port for all

@@ -92,7 +92,7 @@ public record Origin(String machine, long inode, String hostname, List<String> a
         Optional<byte[]> bytes = dir.files().read(StateDir.ORIGIN);
         try {
             return bytes.isEmpty() ? Optional.empty()
-                    : Optional.of(RecordCodec.fromBytes(Origin.class, bytes.get()));
+                    : Optional.of(RecordCodec.fromBytesLeniently(Origin.class, bytes.get()));
         } catch (JsonException damaged) {
             return Optional.empty();
         }

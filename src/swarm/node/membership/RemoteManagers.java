@@ -39,7 +39,7 @@ public final class RemoteManagers {
     /// Reads the list from the state directory; it is empty if there is no file.
     public static RemoteManagers open(StateFiles files, EventLog log) throws IOException {
         return new RemoteManagers(files, log, NodeFiles.read(files, StateDir.MANAGERS,
-                bytes -> RecordCodec.fromBytes(FileContent.class, bytes))
+                bytes -> RecordCodec.fromBytesLeniently(FileContent.class, bytes))
                 .map(FileContent::managers).orElse(List.of()));
     }
 

@@ -90,8 +90,9 @@ final class ProcessContainer {
             return Optional.empty();
         }
         try {
-            return Optional.of(new ProcessContainer(dir, boot, RecordCodec.fromBytes(Spec.class,
-                    Files.readAllBytes(dir.resolve(RECORD)))));
+            byte[] saved = Files.readAllBytes(dir.resolve(RECORD));
+            return Optional.of(new ProcessContainer(dir, boot,
+                    RecordCodec.fromBytesLeniently(Spec.class, saved)));
         } catch (JsonException | NoSuchFileException torn) {
             return Optional.empty();
         }

@@ -1,0 +1,80 @@
+package swarm.node.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sim.SimDisk;
+import sim.SiteRoutes;
+import sim.TestObjects;
+import swarm.core.agent.SavedTasks;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.protocol.ManagerAddress;
+import swarm.core.roles.SavedEpoch;
+import swarm.core.routes.SavedRoutes;
+import swarm.io.disk.StateDir;
+import swarm.io.disk.StateFiles;
+import swarm.json.JsonException;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
+import swarm.runtime.EventLog;
+
+/// A node returns from a later release, which has added a field to each of its files.
+class LaterFieldsTest {
+    private final StateFiles files = new StateFiles(new SimDisk(1));
+
+    private static byte[] withLaterField(byte[] json) {
+        return new String(json, StandardCharsets.UTF_8).replaceFirst("\\{", "{\"Later\":\"set\",")
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void addLaterField(StateFiles files, String name) throws IOException {
+        files.replace(name, withLaterField(files.read(name).orElseThrow()));
+    }
+
+    @Test void nodeKeepsItsMembershipAndItsManagers() throws IOException {
+        NodeState state = new NodeState(new NodeId("n1"), "c", 1, 2, "10.0.0.1", 2_377, "");
+        state.write(files);
+        addLaterField(files, StateDir.NODE);
+        assertEquals(Optional.of(state), NodeState.read(files));
+        try (EventLog log = new EventLog(System.err, false, _ -> { })) {
+            RemoteManagers.open(files, log).replace(List.of(new ManagerAddress(1, "a")));
+            addLaterField(files, StateDir.MANAGERS);
+            assertEquals(List.of("a"), RemoteManagers.open(files, log).addresses());
+        }
+    }
+
+    @Test void nodeKeepsItsTasksAndRoutes() throws JsonException {
+        Task task = TestObjects.task("t1", "n1");
+        SavedTasks tasks =
+                new SavedTasks(List.of(new SavedTasks.SavedTask(task, task.status(), "boot")));
+        assertEquals(tasks, SavedTasks.fromBytes(withLaterField(tasks.toBytes())));
+        byte[] routes = new SiteRoutes(10).all().toBytes();
+        assertEquals(SavedRoutes.fromBytes(routes), SavedRoutes.fromBytes(withLaterField(routes)));
+    }
+
+    @Test void copyIsStillRecognized(@TempDir Path scratch) throws IOException {
+        try (StateDir dir = StateDir.open(scratch.resolve("state"))) {
+            Origin elsewhere = new Origin("another machine", dir.inode(), "host", List.of());
+            dir.files().replace(StateDir.ORIGIN,
+                    withLaterField(RecordCodec.toBytes(elsewhere, JsonView.LOG)));
+            assertTrue(Origin.isCopy(dir));
+        }
+    }
+
+    @Test void epochIsRefused() throws IOException {
+        files.replace(StateDir.EPOCH,
+                withLaterField(RecordCodec.toBytes(SavedEpoch.NONE, JsonView.LOG)));
+        IOException refusal =
+                assertThrows(IOException.class, () -> NodeFiles.openEpochs(files, () -> { }));
+        assertTrue(refusal.getMessage().contains("Later"), refusal.getMessage());
+    }
+}
