@@ -1,10 +1,15 @@
 package tidy;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import swarm.Program;
 
-/// The rules that can be checked on the lines of a file: length, width, forbidden words, citations.
+/// The rules that can be checked on the lines of a file: length, width, forbidden words, citations,
+/// and the marks of code that waits for a release.
 final class TextRules {
     private static final int LINES_MAX = 500;
     private static final int COLUMNS_MAX = 100;
@@ -13,6 +18,11 @@ final class TextRules {
     private static final Pattern CODE = Pattern.compile("^\\s*//(?!/).*[;{}]\\s*$");
     private static final Pattern CITATION =
             Pattern.compile("§(?![\\d(\"])|\\bRFC(?=\\d)|\\bDeparts:\\s*$");
+
+    private static final String MARK = "COMP" + "AT";
+    private static final Pattern ANY_MARK = Pattern.compile("\\b" + MARK + "\\b");
+    private static final Pattern WHOLE_MARK =
+            Pattern.compile(MARK + "\\((\\d{1,4}\\.\\d{1,4}\\.\\d{1,4})\\): \\S");
 
     private TextRules() {
     }
@@ -43,6 +53,9 @@ final class TextRules {
             if (CODE.matcher(line).find()) {
                 findings.add(new Finding(place, at, 11, "keeps dead code in a comment"));
             }
+            if (ANY_MARK.matcher(line).find()) {
+                markError(line).ifPresent(error -> findings.add(new Finding(place, at, 13, error)));
+            }
             if (CITATION.matcher(line.substring(Math.max(0, line.indexOf("//")))).find()
                     && line.contains("//")) {
                 findings.add(new Finding(place, at, 10,
@@ -50,5 +63,20 @@ final class TextRules {
             }
         }
         return findings;
+    }
+
+    /// Returns what is wrong with the mark of code that waits for a release.
+    private static Optional<String> markError(String line) {
+        Matcher mark = WHOLE_MARK.matcher(line);
+        if (!mark.find()) {
+            return Optional.of("has an incomplete mark: write `" + MARK + "(1.2.3): what to do`");
+        }
+        boolean expired = Arrays.compare(numbers(Program.VERSION), numbers(mark.group(1))) >= 0;
+        return expired ? Optional.of("keeps code that was to go in " + mark.group(1))
+                : Optional.empty();
+    }
+
+    private static int[] numbers(String version) {
+        return Arrays.stream(version.split("\\.")).mapToInt(Integer::parseInt).toArray();
     }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import swarm.Program;
 
 /// Each violation that is planted in a small tree is the only finding.
 class TidyTest {
@@ -40,6 +41,21 @@ class TidyTest {
                 body("// as in RFC" + "5280"));
         planted.put("11 leaves work undone", body("// TO" + "DO more"));
         planted.put("11 keeps dead code in a comment", body("// use();"));
+        return each(planted);
+    }
+
+    /// Each tree also has a mark that has not expired. As text, 0.100.0 sorts before this version.
+    @TestFactory
+    Stream<DynamicTest> findsMarksThatHaveExpiredOrNameNoVersion() {
+        String mark = "// COMP" + "AT";
+        String waiting = mark + "(0.100.0): remove it\n";
+        Map<String, String> planted = new TreeMap<>();
+        for (String version : List.of(Program.VERSION, "0.9.0")) {
+            planted.put("13 keeps code that was to go in " + version,
+                    body(waiting + mark + "(" + version + "): remove it"));
+        }
+        planted.put("13 has an incomplete mark: write `COMP" + "AT(1.2.3): what to do`",
+                body(waiting + mark + ": remove it soon"));
         return each(planted);
     }
 
