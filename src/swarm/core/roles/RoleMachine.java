@@ -20,6 +20,28 @@ import swarm.runtime.Backoff;
 /// certificates to elect a leader. This gives it no new right: it has the root's key anyway, and
 /// its node record decides what it may do.
 ///
+/// Role, certificate and removal share one request, whose reply has the record and a certificate:
+///
+/// ```text
+/// state    input                             outputs                  next state
+/// Idle     Hint, FromSession, Signer         none; a request may be   Idle
+///                                            due at once
+///          Tick, when `askAt` has come or    AskForRecord             Asking
+///          the certificate must be replaced
+/// Asking   NodeRecord, and its action is     SaveCertificate, if due
+///            REST, STAY                                               Idle
+///            BEGIN, with a raft id           StartManager             Idle
+///            BEGIN without one, MOVE         AskToJoinRaft            Joining
+///            RESIGN                          Resign                   Idle
+///            LEAVE                           Leave                    Idle
+/// Joining  JoinedRaft, for BEGIN             CreateLog, StartManager  Idle
+///          JoinedRaft, for MOVE              SaveManagers             Idle
+/// any      Failed                            SignCertificate, if due  Idle
+/// ```
+///
+/// `asking` is false while Idle, and `action` is empty while Asking. The record is read again after
+/// every end but the REST of a node with a session.
+///
 /// A state machine. [RoleAction] chooses the next change, and [EpochCheck] the epoch.
 /// [RoleLoop] performs the outputs in the daemon. Invariant: at most one request to the
 /// leader and one survey are in progress.

@@ -25,6 +25,9 @@ import swarm.runtime.Time;
 /// the bridge and passes the firewall as that of a container does. Otherwise the owner of the
 /// socket is asked directly: another daemon of a test lab returns the query.
 ///
+/// The [DnsServer] `receives` if it has the UDP socket, and `isOpen` if it has the TCP socket too.
+/// It sets `probed` when the query arrives through the bridge, and sends no answer then.
+///
 /// Owned by one thread, which calls `check` from time to time. It never waits for an answer.
 final class DnsProbe {
     /// The time for an answer, and the number of probes in a row that must have none. On a busy
@@ -35,6 +38,23 @@ final class DnsProbe {
     private static final int IP_HEADER_BYTES = 20;
     private static final int UDP_HEADER_BYTES = 8;
     private static final int PACKET_BYTES_MAX = 128;
+    /// The flag "has a network id" in the first word of VXLAN's header. The id is in the upper
+    /// three bytes of the second. (RFC 7348 §5)
+    private static final int VXLAN_HAS_ID = 0x0800_0000;
+    private static final char ETHERTYPE_IPV4 = 0x0800;
+    /// Version 4, and a header of five words. (RFC 791 §3.1)
+    private static final byte IP_VERSION_AND_LENGTH = 0x45;
+    private static final byte IP_TIME_TO_LIVE = 64;
+    private static final byte IP_PROTOCOL_UDP = 17;
+    private static final int IP_CHECKSUM_OFFSET = 10;
+    /// The checksum is the complement of the words' sum in one's complement. (RFC 1071)
+    private static final int CHECKSUM_MODULUS = 0xffff;
+    /// An IP checksum that is not computed yet, or a UDP checksum that is left out. (RFC 768)
+    private static final char NO_CHECKSUM = 0;
+    private static final char DNS_PORT = 53;
+    /// The source ports: above the privileged ones, and below those that Linux assigns.
+    private static final int SOURCE_PORT_MIN = 1_024;
+    private static final int SOURCE_PORT_END = 32_768;
 
     private final Network network;
     private final DnsServer server;
@@ -128,23 +148,32 @@ final class DnsProbe {
     }
 
     /// Returns the query as a packet of the tunnel: the headers of VXLAN, Ethernet, IP and UDP.
-    /// The source port is random, so that each probe is a new connection. (RFC 7348, section 5)
+    /// The source port is random, so that each probe is a new connection.
     private ByteBuffer packet() {
         Subnet subnet = network.subnet();
         String client = subnet.address(subnet.offset(network.gateway()) == 1 ? 2 : 1);
         int udpBytes = UDP_HEADER_BYTES + DnsServer.PROBE.length;
+        int sourcePort = ThreadLocalRandom.current().nextInt(SOURCE_PORT_MIN, SOURCE_PORT_END);
+        HexFormat mac = HexFormat.ofDelimiter(":");
+        return ByteBuffer.allocate(PACKET_BYTES_MAX)
+                .putInt(VXLAN_HAS_ID).putInt((int) network.vxlanId() << Byte.SIZE)
+                .put(mac.parseHex(TaskNetwork.macAddress(network.gateway())))
+                .put(mac.parseHex(TaskNetwork.macAddress(client))).putChar(ETHERTYPE_IPV4)
+                .put(ipHeader(client, udpBytes))
+                .putChar((char) sourcePort).putChar(DNS_PORT).putChar((char) udpBytes)
+                .putChar(NO_CHECKSUM).put(DnsServer.PROBE).flip();
+    }
+
+    private ByteBuffer ipHeader(String client, int udpBytes) {
+        byte typeOfService = 0;
+        int idAndFragment = 0;
         ByteBuffer ip = ByteBuffer.allocate(IP_HEADER_BYTES)
-                .putInt(0x4500_0000 | IP_HEADER_BYTES + udpBytes).putInt(0).putInt(0x4011_0000)
+                .put(IP_VERSION_AND_LENGTH).put(typeOfService)
+                .putChar((char) (IP_HEADER_BYTES + udpBytes)).putInt(idAndFragment)
+                .put(IP_TIME_TO_LIVE).put(IP_PROTOCOL_UDP).putChar(NO_CHECKSUM)
                 .put(InetAddress.ofLiteral(client).getAddress())
                 .put(InetAddress.ofLiteral(network.gateway()).getAddress()).flip();
         int sum = ip.asCharBuffer().chars().sum();
-        ip.putChar(10, (char) ~(sum % 0xffff));
-        HexFormat mac = HexFormat.ofDelimiter(":");
-        return ByteBuffer.allocate(PACKET_BYTES_MAX)
-                .putInt(0x0800_0000).putInt((int) network.vxlanId() << 8)
-                .put(mac.parseHex(TaskNetwork.macAddress(network.gateway())))
-                .put(mac.parseHex(TaskNetwork.macAddress(client))).putChar((char) 0x0800).put(ip)
-                .putChar((char) ThreadLocalRandom.current().nextInt(1_024, 32_768))
-                .putChar((char) 53).putInt(udpBytes << 16).put(DnsServer.PROBE).flip();
+        return ip.putChar(IP_CHECKSUM_OFFSET, (char) ~(sum % CHECKSUM_MODULUS));
     }
 }
