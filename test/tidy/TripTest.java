@@ -28,7 +28,7 @@ class TripTest {
             "(?m)^\\| `([\\w.]+)\\.(\\w+)` → `([\\w.]+)\\.(\\w+)` \\|");
     private static final Path HERE = TestPaths.dir().getParent();
 
-    /// The methods, calls and interfaces of a class and its nested classes.
+    /// The methods, calls and supertypes of a class and its nested classes.
     private static final class ClassMethods {
         private final TreeSet<String> methods = new TreeSet<>();
         private final TreeSet<String> calls = new TreeSet<>();
@@ -86,6 +86,7 @@ class TripTest {
 
     private static void read(ClassModel model, ClassMethods into) {
         model.methods().forEach(method -> into.methods.add(method.methodName().stringValue()));
+        model.superclass().ifPresent(parent -> into.parents.add(outer(parent.asInternalName())));
         model.interfaces().forEach(each -> into.parents.add(outer(each.asInternalName())));
         model.constantPool().forEach(entry -> {
             if (entry instanceof MemberRefEntry member) {

@@ -67,7 +67,7 @@ public final class Daemon {
     private int run(List<String> args) {
         Thread.setDefaultUncaughtExceptionHandler(this::uncaught);
         try {
-            serve(Settings.of(args));
+            openDirectory(Settings.of(args));
         } catch (IOException e) {
             log.close();
             System.err.println(
@@ -84,15 +84,15 @@ public final class Daemon {
         return status;
     }
 
-    private void serve(Settings settings) throws IOException, InterruptedException {
+    private void openDirectory(Settings settings) throws IOException, InterruptedException {
         try (StateDir dir = StateDir.open(settings.dataDir())) {
-            serve(settings, dir, new SavedOptions(dir, settings));
+            openSocketAndEngine(settings, dir, new SavedOptions(dir, settings));
         }
         log.logCounts(Deadline.NEVER);
         log.info("swarm daemon stopped");
     }
 
-    private void serve(Settings settings, StateDir dir, SavedOptions options)
+    private void openSocketAndEngine(Settings settings, StateDir dir, SavedOptions options)
             throws IOException, InterruptedException {
         log.beginWith(new DaemonStarted(Program.VERSION, hostname(options).get()));
         SecureRandom random = new SecureRandom();
@@ -108,7 +108,7 @@ public final class Daemon {
             NodeContext host = new NodeContext(dir, random,
                     gateway.engine(), hostname(options), log, this::fail);
             try (Lifecycle lifecycle = new Lifecycle(host)) {
-                serve(lifecycle, settings, socket, gateway);
+                openPortsAndServe(lifecycle, settings, socket, gateway);
             }
         }
     }
@@ -136,7 +136,7 @@ public final class Daemon {
     }
 
     /// A lack of memory must end the process before the node is closed, which may never finish.
-    private void serve(Lifecycle lifecycle, Settings settings, SocketFile socket,
+    private void openPortsAndServe(Lifecycle lifecycle, Settings settings, SocketFile socket,
             EngineGateway gateway) throws IOException, InterruptedException {
         try (TcpPorts ports = new TcpPorts(settings, log)) {
             lifecycle.resume(settings.advertise(), settings.listen());
