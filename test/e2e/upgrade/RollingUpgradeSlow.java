@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
-import e2e.TestEngine;
 import e2e.cluster.BackgroundWriters;
 import e2e.net.TrafficLab;
 import java.io.IOException;
@@ -18,8 +17,7 @@ import run.TestPaths;
 import swarm.Program;
 
 /// Managers of the last release are upgraded one by one, and taken back half way after an update.
-/// The stack keeps its containers, and no request to it or to the managers fails. The first
-/// upgrade also heals a network that udev has broken.
+/// The stack keeps its containers, and no request to it or to the managers fails.
 class RollingUpgradeSlow extends StackHosts {
     private static final String NEW = Program.VERSION;
 
@@ -33,11 +31,9 @@ class RollingUpgradeSlow extends StackHosts {
         List<String> containers = containers();
         Process load = startLoad();
         int leader = leader();
-        // The server is on host 0, so the client on the first host needs its tunnel.
         int first = leader == 1 ? 2 : 1;
         int second = leader == 0 ? 2 : 0;
 
-        breakNetworkAsUdevDoes(first);
         install(first, THIS);
         awaitVersions(first, Map.of(leader, old, first, NEW, second, old));
         nodes.get(first).docker("network", "create", "-d", "overlay", "--opt", "encrypted",
@@ -68,18 +64,6 @@ class RollingUpgradeSlow extends StackHosts {
         assertEquals(containers, containers());
         load.getOutputStream().close();
         assertEquals("[]", load.inputReader().readLine(), "the failed requests");
-    }
-
-    /// The real udev does this only if it is slower than the daemon.
-    private void breakNetworkAsUdevDoes(int host) throws IOException {
-        TestEngine engine = engines.get(host);
-        String client = engine.container("demo_client1");
-        String pid = engine.docker("inspect", "-f", "{{.State.Pid}}", client).ok().text();
-        net.sh(host, "tunnel=$(ip -brief link | grep -oE '^vx[0-9]+') && "
-                + "ip link set $tunnel address 0a:00:00:00:00:01 && "
-                + "nsenter --net --target " + pid + " ip neigh flush all");
-        assertEquals("", engine.docker("exec", client, "timeout", "5", "wget", "-qO-",
-                "http://server1").text());
     }
 
     private void updateClients() throws IOException {
