@@ -36,7 +36,8 @@ class VerdictTest {
 
     @Test void manualNamesEachDifference() throws IOException {
         String page = Files.readString(TestPaths.dir().resolve("../man/swarm.1"));
-        String section = page.split("\\.SH DIFFERENCES")[1].split("\\.SH")[0].replace('\n', ' ');
+        String section = (page.split("\\.SH COMING")[1].split("\\.SH")[0]
+                + page.split("\\.SH DIFFERENCES")[1].split("\\.SH")[0]).replace('\n', ' ');
         for (Verdict.Difference difference : Verdict.Difference.values()) {
             assertTrue(section.contains(difference.words), difference.words);
         }

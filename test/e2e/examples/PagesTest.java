@@ -21,7 +21,7 @@ class PagesTest {
     @Test void manualListsEachKindOfProblemAndMarksAdvice() throws IOException {
         List<String> kinds = Stream.of(Problem.Kind.values()).map(kind -> kind.of(""))
                 .map(problem -> problem.kind() + (problem.advice() ? " *" : "")).sorted().toList();
-        assertEquals(kinds, find("(?m)^([a-z_ *]+)\\|", section("man/swarm.1", "PROBLEMS")));
+        assertEquals(kinds, find("(?m)^([a-z_ *]+)\\|", section("man/swarm-problems.7", "KINDS")));
     }
 
     @Test void troubleshootingQuotesMessagesOfTheProgram() throws IOException {

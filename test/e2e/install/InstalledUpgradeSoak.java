@@ -22,7 +22,8 @@ import swarm.Program;
 
 /// Types the commands of swarm-upgrade(7) on three Debian hosts with the last release, there and
 /// back, while a client asks each host for the page of the example stack. node1 has the plain jar,
-/// node2 an installation by make, and node3 the bundle and no other Java.
+/// node2 an installation by make, and node3 the bundle and no other Java. The way back is open
+/// only while a manager has the last release.
 class InstalledUpgradeSoak {
     /// Writes a line for each request to the file `$0`, until it is killed.
     private static final String LOAD = """
@@ -62,15 +63,18 @@ class InstalledUpgradeSoak {
 
         type(1, "java -jar swarm.jar install", Program.VERSION);
         type(2, "java -jar swarm.jar install", Program.VERSION);
-        type(3, "mkdir bundle", Program.VERSION);
-        assertEquals(containers, containers());
-
-        node(3).sh("swarm service create -d --name later --no-resolve-image --replicas 0 busybox");
+        node(2).sh("swarm service create -d --name later --no-resolve-image --replicas 0 busybox");
         type(1, "java -jar old/", old);
         type(2, "java -jar old/", old);
+        type(3, "mkdir bundle", Program.VERSION);
         type(3, "mkdir old/bundle", old);
         assertEquals(containers, containers());
         node(1).sh("swarm service scale later=0; swarm service rm later");
+
+        type(1, "java -jar swarm.jar install", Program.VERSION);
+        type(2, "java -jar swarm.jar install", Program.VERSION);
+        type(3, "mkdir bundle", Program.VERSION);
+        assertEquals(containers, containers());
 
         assertTrue(load.isAlive());
         assertEquals(List.of("answered"), Files.readAllLines(answers).stream().distinct().toList());
