@@ -68,8 +68,18 @@ public final class TestEngine implements AutoCloseable {
 
     /// The same, with further flags of `dockerd`.
     static TestEngine start(TestNetwork network, int host, String flags) throws IOException {
+        return start(network, host, "ENGINE_FLAGS", flags);
+    }
+
+    /// The same, for a daemon of 0.10.0 or older, whose networks fail beside udev.
+    public static TestEngine startWithoutUdev(TestNetwork network, int host) throws IOException {
+        return start(network, host, "ENGINE_UDEV", "false");
+    }
+
+    private static TestEngine start(TestNetwork network, int host, String setting, String value)
+            throws IOException {
         String[] kinds = System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "").split(" +");
-        return start(Map.of("ENGINE_NETNS", network.name(host), "ENGINE_FLAGS", flags,
+        return start(Map.of("ENGINE_NETNS", network.name(host), setting, value,
                 "SWARM_TEST_DOCKERD", kinds[host % kinds.length]));
     }
 

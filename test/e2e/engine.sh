@@ -17,7 +17,7 @@
 # else. Needs root, dockerd, the docker client and a static busybox. ENGINE_NETNS=NAME runs the
 # engine in that network namespace. With ENGINE_LIVE_RESTORE=false its containers end with it, and it
 # can have Docker's own swarm. ENGINE_HOSTNAME gives it a host name of its own. ENGINE_FLAGS are further
-# flags of dockerd. A network namespace also gets udev (udev.sh).
+# flags of dockerd. A network namespace also gets udev (udev.sh), unless ENGINE_UDEV=false.
 # Everything is stopped by the pid that the engine wrote into DIR.
 set -eu
 
@@ -108,7 +108,7 @@ choose() {
 
 launch() {
     choose
-    if [ -n "$enter" ] && ! alive "$dir/udev.pid"; then
+    if [ -n "$enter" ] && [ "${ENGINE_UDEV:-true}" = true ] && ! alive "$dir/udev.pid"; then
         sh "$(dirname "$0")/udev.sh" "$dir" "$ENGINE_NETNS"
     fi
     make_bridge

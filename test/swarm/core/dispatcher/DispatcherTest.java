@@ -80,8 +80,7 @@ class DispatcherTest extends DispatcherFixture {
         NodeId unknownNode = new NodeId("n9");
         receive(unknownNode, new AgentMessage.Register(DESCRIPTION));
         round();
-        assertEquals(
-                List.of(new Dispatcher.Outgoing(agent(unknownNode),
+        assertEquals(List.of(new Dispatcher.Outgoing(agent(unknownNode),
                 new AgentMessage.SessionRefused("",
                         "node n9 is not a member of this swarm", true))),
                 dispatcher.nextMessages(committed, moment()));
