@@ -64,11 +64,15 @@ abstract class StackHosts {
         form(jar, 0);
     }
 
-    /// The same, with workers on further hosts.
+    TestEngine startEngine(int host) throws IOException {
+        return TestEngine.start(net, host);
+    }
+
+    /// Like `form(jar)`, with workers on further hosts.
     void form(String jar, int workers) throws IOException {
         net = TestNetwork.of(HOSTS + workers);
         for (int host = 0; host < HOSTS + workers; host++) {
-            engines.add(TestEngine.start(net, host));
+            engines.add(startEngine(host));
             nodes.add(Lab.ofContainers(engines.getLast().host()));
             nodes.getLast().install(jar);
             start(host);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
+import e2e.TestEngine;
 import e2e.TestNetwork;
 import e2e.net.TrafficLab;
 import java.io.IOException;
@@ -22,6 +23,10 @@ class StackUpgradeSoak extends StackHosts {
     void stackWithPortsInTheProxyIsServed() throws IOException {
         upgradeTogether("023258c");
         awaitKernel(nodes.getFirst());
+    }
+
+    @Override TestEngine startEngine(int host) throws IOException {
+        return TestEngine.startWithoutUdev(net, host);
     }
 
     private void upgradeTogether(String commit) throws IOException {
