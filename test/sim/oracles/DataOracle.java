@@ -24,7 +24,7 @@ import swarm.core.store.View;
 ///   but must name its old data.
 /// - At rest a slot is with its data, if its program needs that or it had no reason to leave.
 ///
-/// [WriterOracle] checks the containers.
+/// [WriterOracle] checks the containers, and [AddressOracle] their addresses.
 public final class DataOracle {
     /// The part of the time of proof that is demanded: a leader counts before it has committed.
     private static final long PROOF_US = 10_000_000;
@@ -60,6 +60,7 @@ public final class DataOracle {
     final DataUser.Plan plan;
     private final ClusterWorld world;
     private final WriterOracle writers;
+    private final AddressOracle addresses;
     private final TreeMap<Long, Settled> slots = new TreeMap<>();
     /// The slots as they were before the update that has set a constraint.
     private final TreeMap<Long, Settled> origins = new TreeMap<>();
@@ -86,6 +87,7 @@ public final class DataOracle {
         this.world = world;
         this.plan = plan;
         this.writers = new WriterOracle(world, plan);
+        this.addresses = new AddressOracle(world, plan);
     }
 
     /// Checks the state after an entry, when the first manager has applied it. It must see each
@@ -94,6 +96,7 @@ public final class DataOracle {
         if (view.index() > last.index()) {
             view.serviceNamed(plan.name()).ifPresent(service -> {
                 List<Task> tasks = List.copyOf(view.tasksOf(service.id()));
+                addresses.check(tasks, view);
                 writers.check(tasks, view);
                 if (plan.mount() != DataUser.Mount.NONE) {
                     check(service, tasks, view);

@@ -25,7 +25,8 @@ final class NetworkOracle {
     private NetworkOracle() { }
 
     /// Checks that no address is in use twice: by tasks that have not ended, by users' containers,
-    /// by services, and by the gateways.
+    /// by services, and by the gateways. The tasks of a slot on one node count as one user, and
+    /// [AddressOracle] checks that their containers take turns.
     static void checkAddresses(View view) {
         HashMap<String, String> users = new HashMap<>();
         view.networks().forEach(network -> use(users, network.gateway(), network.name()));
@@ -35,14 +36,15 @@ final class NetworkOracle {
                 use(users, address.addr().split("/")[0], service.spec().name())));
         for (Task task : view.tasks()) {
             if (!task.state().terminal()) {
-                task.networks().forEach(its -> use(users, its.address(), task.id().text()));
+                String user = task.slotPrefix() + " on " + task.nodeId().orElse(null);
+                task.networks().forEach(its -> use(users, its.address(), user));
             }
         }
     }
 
     private static void use(HashMap<String, String> users, String address, String user) {
         String other = users.putIfAbsent(address, user);
-        Violation.unless(other == null,
+        Violation.unless(other == null || other.equals(user),
                 () -> address + " is the address of " + other + " and " + user);
     }
 

@@ -78,8 +78,8 @@ public final class DataUser {
     private DataOracle create(String name, Mount mount, String wait, long patienceUs) {
         boolean slow = mount == Mount.NONE;
         Plan plan = new Plan(name, mount, patienceUs, !slow && random.nextInt(3) == 0);
-        Json.Obj spec = Users.spec(name, Users.replicas(plan.replicas()),
-                        slow || random.nextBoolean() ? "stubborn" : "run", "any")
+        Json.Obj spec = Users.onNetwork(Users.spec(name, Users.replicas(plan.replicas()),
+                        slow || random.nextBoolean() ? "stubborn" : "run", "any"), !slow)
                 .with("Labels", wait.isEmpty() ? Json.obj()
                         : Json.obj().with("swarm.data-wait", wait))
                 .with("UpdateConfig", Users.updateConfig(1, "continue", plan.overlaps()))

@@ -76,6 +76,7 @@ public final class Users {
         askUntilKnown("POST", "/v1.41/networks/create", Json.obj().with("Name", NETWORK)
                 .with("Driver", "overlay").with("Attachable", true).text(), _ -> {
                     attaching.act();
+                    new DataUser(world, this, random).begin();
                     for (int i = 0; i < SHARED; i++) {
                         create("shared" + i, 0, "run", _ -> { });
                     }
@@ -91,7 +92,6 @@ public final class Users {
             idle(user);
         }
         new Releases(world, this, random).begin();
-        new DataUser(world, this, random).begin();
         operateNodes();
     }
 
@@ -214,7 +214,7 @@ public final class Users {
                 : withContainer(spec, "Secrets", new Json.Arr(List.of(secret)));
     }
 
-    private static Json.Obj onNetwork(Json.Obj spec, boolean attached) {
+    static Json.Obj onNetwork(Json.Obj spec, boolean attached) {
         return !attached ? spec : spec.with("TaskTemplate", spec.obj("TaskTemplate")
                 .with("Networks", new Json.Arr(List.of(Json.obj().with("Target", NETWORK)))));
     }

@@ -21,12 +21,15 @@ import swarm.json.Since;
 /// - `transfer`: the slot's step in a rebalance.
 /// - `roles`: the planner's decisions, which end with their service. They are absent if the slot
 ///   has no task, or nothing but its first one.
+/// - `addresses`: those of the slot's tasks at the home, with prefix lengths. They name no network,
+///   so they also serve on a later one with the same subnet.
 @Since(3) @JsonName("DataLocation")
 public record SlotRecord(String key, Version version, Instant createdAt, ServiceId service,
         NodeId node, String hostname, List<String> sources,
         Optional<Move> move, @Since(5) Optional<Holder> holder,
         @Since(5) Optional<Restarts> restarts, @Since(5) Optional<Transfer> transfer,
-        @Since(6) Optional<SlotRoles> roles) implements StoredObject {
+        @Since(6) Optional<SlotRoles> roles, @Since(11) List<String> addresses)
+        implements StoredObject {
     private static final NodeId NO_HOME = new NodeId("");
 
     /// The node that a slot has left, its data there, and the spec version and `ForceUpdate` of the
@@ -67,7 +70,7 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
     public static SlotRecord empty(String key, ServiceId service) {
         return new SlotRecord(key, Version.NONE, Instant.EPOCH, service, NO_HOME, "",
                 List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
-                Optional.empty());
+                Optional.empty(), List.of());
     }
 
     public Optional<NodeId> home() {
@@ -98,17 +101,18 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
 
     @Override public SlotRecord withMeta(Version version, Instant createdAt, Instant updatedAt) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts, transfer, roles);
+                holder, restarts, transfer, roles, addresses);
     }
 
     public SlotRecord withHome(ServiceId service, Node node, List<String> sources) {
         return new SlotRecord(key, version, createdAt, service, node.id(),
-                node.description().hostname(), sources, move, holder, restarts, transfer, roles);
+                node.description().hostname(), sources, move, holder, restarts, transfer, roles,
+                this.node.equals(node.id()) ? addresses : List.of());
     }
 
     public SlotRecord withRoles(Optional<SlotRoles> roles) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts, transfer, roles);
+                holder, restarts, transfer, roles, addresses);
     }
 
     /// Makes a task's node the home after its removal. Only its id is left to name it.
@@ -116,32 +120,37 @@ public record SlotRecord(String key, Version version, Instant createdAt, Service
         NodeId home = task.nodeId().orElseThrow();
         return new SlotRecord(key, version, createdAt, task.serviceId(), home, home.text(),
                 sources(task, home, home.text()), Optional.empty(), holder, restarts, transfer,
-                roles);
+                roles, List.of());
     }
 
     public SlotRecord withoutHome(ServiceId service) {
         return new SlotRecord(key, version, createdAt, service, NO_HOME, "", List.of(),
-                Optional.empty(), holder, restarts, transfer, roles);
+                Optional.empty(), holder, restarts, transfer, roles, List.of());
     }
 
     public SlotRecord withMove(Optional<Move> move) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts, transfer, roles);
+                holder, restarts, transfer, roles, addresses);
     }
 
     public SlotRecord withHolder(Optional<Holder> holder) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts, transfer, roles);
+                holder, restarts, transfer, roles, addresses);
     }
 
     public SlotRecord withoutOldRestarts() {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, Optional.empty(), transfer, roles);
+                holder, Optional.empty(), transfer, roles, addresses);
     }
 
     public SlotRecord withTransfer(Optional<Transfer> transfer) {
         return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
-                holder, restarts, transfer, roles);
+                holder, restarts, transfer, roles, addresses);
+    }
+
+    public SlotRecord withAddresses(List<String> addresses) {
+        return new SlotRecord(key, version, createdAt, service, node, hostname, sources, move,
+                holder, restarts, transfer, roles, addresses);
     }
 
     /// Returns the key of the record of a task's slot.

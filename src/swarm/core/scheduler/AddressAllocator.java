@@ -10,11 +10,17 @@ import swarm.core.model.Cluster;
 import swarm.core.model.EndpointSpec;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
+import swarm.core.model.NodeId;
 import swarm.core.model.Service;
+import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Subnet;
+import swarm.core.model.Task;
 import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.VirtualIp;
+import swarm.core.slots.SlotAddresses;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Allocations;
 import swarm.core.store.View;
 
@@ -25,6 +31,9 @@ import swarm.core.store.View;
 /// An address belongs to its task until the task has ended for good, also on a node that is lost. A
 /// search begins at the tip's log index, which only grows, so that what has just become free is not
 /// chosen again at once: clients may still have it in mind. (swarmkit manager/allocator/network.go)
+///
+/// The [SlotAddresses] of a home are reserved while its slot has a task with a role. Those of other
+/// homes are chosen last, so that their slots can have them again.
 public final class AddressAllocator {
     /// The largest number of a tunnel. (RFC 7348, section 5: 24 bits)
     public static final long VXLAN_ID_MAX = (1 << 24) - 1;
@@ -37,6 +46,9 @@ public final class AddressAllocator {
     /// The machines of a site are often in several subnets of one such network, which are reached
     /// by a router and so are unknown to each other.
     private static final int SITE_BITS = 16;
+
+    /// Stands for the key of a slot if the address is not for a task.
+    private static final String NO_SLOT = "";
 
     private final View latestView;
     private final Allocations allocations;
@@ -132,11 +144,15 @@ public final class AddressAllocator {
         return service.withVirtualIps(addresses);
     }
 
-    /// An address on each network that a task is to be attached to; empty if one is full.
-    Optional<List<TaskNetwork>> attach(TaskSpec spec) {
+    /// An address on each network that a task is to be attached to on a node; empty if one is full.
+    Optional<List<TaskNetwork>> attach(Task task, NodeId node) {
+        TaskSpec spec = task.spec();
+        List<String> kept = kept(task, node);
         List<TaskNetwork> attached = new ArrayList<>();
         for (Network network : networks(spec)) {
-            Optional<String> address = address(network);
+            Search search = search(network);
+            Optional<String> address =
+                    search.reclaim(kept, task, node).or(() -> search.next(SlotRecord.key(task)));
             if (address.isEmpty()) {
                 return Optional.empty();
             }
@@ -144,6 +160,24 @@ public final class AddressAllocator {
                     List.of(address.get())));
         }
         return Optional.of(attached);
+    }
+
+    /// The addresses that a task's slot has kept on a node.
+    private List<String> kept(Task task, NodeId node) {
+        if (latestView.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::home).isEmpty()) {
+            return List.of();
+        }
+        return latestView.service(task.serviceId())
+                .map(service -> SlotState.of(service, Slot.of(task), latestView))
+                .map(slot -> new SlotAddresses(slot).forNextTask(node)).orElse(List.of());
+    }
+
+    /// Whether an address is reserved for any slot but the one with this key.
+    private boolean isReserved(Subnet subnet, long offset, String slotKey) {
+        return allocations.slotsWith(subnet, offset).stream()
+                .filter(slot -> !slot.key().equals(slotKey)).flatMap(slot -> slot.roles().stream())
+                .filter(roles -> roles.current().isPresent() || roles.candidate().isPresent())
+                .anyMatch(roles -> latestView.service(roles.service()).isPresent());
     }
 
     /// The overlay networks among those that a spec names.
@@ -155,7 +189,7 @@ public final class AddressAllocator {
 
     /// The next free address of the range, with the prefix length; it is in use from now on.
     public Optional<String> address(Network network) {
-        return search(network).next();
+        return search(network).next(NO_SLOT);
     }
 
     /// An address that a user has chosen, with the prefix length; empty if it is in use.
@@ -163,7 +197,7 @@ public final class AddressAllocator {
         Subnet subnet = network.subnet();
         long offset = subnet.offset(address);
         boolean free = allocations.toUnheldAddress(subnet, offset) == 0
-                && search(network).taken.add(offset);
+                && !isReserved(subnet, offset, NO_SLOT) && search(network).taken.add(offset);
         return free ? Optional.of(address + "/" + subnet.bits()) : Optional.empty();
     }
 
@@ -183,8 +217,8 @@ public final class AddressAllocator {
         private final TreeSet<Long> taken = new TreeSet<>();
         /// The position in the range at which the search continues.
         private long position;
-        /// Whether only addresses of replaced tasks are left. They are chosen last, because a node
-        /// that is cut off may start such a task again before it learns of the replacement.
+        /// Whether only addresses of homes and replaced tasks are left. A node that is cut off may
+        /// start such a task again before it learns of the replacement.
         private boolean lastResort;
 
         Search(Network network) {
@@ -200,11 +234,39 @@ public final class AddressAllocator {
                     .forEach(attachment -> taken.add(subnet.offset(attachment.address())));
         }
 
-        Optional<String> next() {
-            Optional<Long> free = firstFree(position, count, at -> usedFrom(begin + at));
+        /// Returns the kept address on this network, if the task may have it on the node.
+        Optional<String> reclaim(List<String> kept, Task task, NodeId node) {
+            Optional<String> found = kept.stream()
+                    .filter(address -> Subnet.parse(address).equals(Optional.of(subnet)))
+                    .filter(address -> isFreeFor(task, node, subnet.offset(address))).findFirst();
+            found.ifPresent(address -> taken.add(subnet.offset(address)));
+            return found;
+        }
+
+        /// Earlier tasks of the slot on that node may hold the address: they end before it starts.
+        /// Two homes have one address if a slot has taken it while the other was scaled away. It
+        /// stays with the slot that still has a task with it.
+        private boolean isFreeFor(Task task, NodeId node, long offset) {
+            String slotKey = SlotRecord.key(task);
+            if (offset < begin || offset >= begin + count || taken.contains(offset)) {
+                return false;
+            }
+            if (allocations.toUnheldAddress(subnet, offset) == 0) {
+                return !isReserved(subnet, offset, slotKey) || latestView.tasksIn(Slot.of(task))
+                        .stream().flatMap(old -> old.networks().stream())
+                        .anyMatch(its -> its.address().equals(subnet.address(offset)));
+            }
+            return allocations.isHeldOnlyBy(subnet, offset, old ->
+                    SlotRecord.key(old).equals(slotKey) && old.nodeId().equals(Optional.of(node)));
+        }
+
+        /// Returns the next free address. On a full network, a slot that leaves its home takes the
+        /// address along once no task holds it.
+        Optional<String> next(String slotKey) {
+            Optional<Long> free = firstFree(position, count, at -> usedFrom(begin + at, slotKey));
             if (free.isEmpty() && !lastResort) {
                 lastResort = true;
-                return next();
+                return next(slotKey);
             }
             free.ifPresent(at -> {
                 position = at;
@@ -213,12 +275,15 @@ public final class AddressAllocator {
             return free.map(at -> subnet.address(begin + at) + "/" + subnet.bits());
         }
 
-        private long usedFrom(long offset) {
+        private long usedFrom(long offset, String slotKey) {
             if (taken.contains(offset)) {
                 return 1;
             }
-            return lastResort ? allocations.toUnheldAddress(subnet, offset)
-                    : allocations.toUnusedAddress(subnet, offset);
+            if (!lastResort) {
+                return allocations.toUnusedAddress(subnet, offset);
+            }
+            long held = allocations.toUnheldAddress(subnet, offset);
+            return held == 0 && isReserved(subnet, offset, slotKey) ? 1 : held;
         }
     }
 }

@@ -5,6 +5,7 @@ import swarm.core.model.Network;
 import swarm.core.model.NodeId;
 import swarm.core.model.ServiceId;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.Subnet;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
 import swarm.core.model.VolumeUse;
@@ -51,7 +52,11 @@ record Need(Kind kind, String of) implements Comparable<Need> {
 
     /// An address of the network's subnet is released.
     static Need address(Network network) {
-        return new Need(Kind.ADDRESS, network.subnet().toString());
+        return address(network.subnet());
+    }
+
+    static Need address(Subnet subnet) {
+        return new Need(Kind.ADDRESS, subnet.toString());
     }
 
     /// The same for each network of a spec.

@@ -58,7 +58,7 @@ final class Placer {
 
     /// Gives the task its node and its addresses. The node counts it at once, for the next choice.
     Optional<Refusal> assign(Task task, NodeInfo node, Batch batch) {
-        Optional<List<TaskNetwork>> networks = batch.addresses.attach(task.spec());
+        Optional<List<TaskNetwork>> networks = batch.addresses.attach(task, node.node().id());
         if (networks.isEmpty()) {
             dropRanking();
             return Optional.of(Refusal.noAddress(task, batch.view));

@@ -18,6 +18,7 @@ import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.StoredObject;
+import swarm.core.model.Subnet;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
@@ -87,6 +88,8 @@ public final class Scheduler implements ControlLoop {
             case StoreEvent.Deleted(Service service) -> onService(service, view);
             case StoreEvent.Updated(Network _, Network network) -> wake(Need.address(network));
             case StoreEvent.Updated(Cluster _, Cluster _) -> wake(Need.SETTINGS);
+            case StoreEvent.Updated(SlotRecord before, SlotRecord _) -> onAddresses(before);
+            case StoreEvent.Deleted(SlotRecord record) -> onAddresses(record);
             case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
         switch (event.object()) {
@@ -125,6 +128,11 @@ public final class Scheduler implements ControlLoop {
     private void onService(Service before, View view) {
         wake(Need.service(before.id()));
         Need.addresses(before.spec().taskTemplate(), view).forEach(this::wake);
+    }
+
+    /// The slot may have released the addresses of its home.
+    private void onAddresses(SlotRecord before) {
+        before.addresses().forEach(kept -> wake(Need.address(Subnet.parse(kept).orElseThrow())));
     }
 
     private void add(Task task, View view) {

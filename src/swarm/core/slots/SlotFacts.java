@@ -276,8 +276,12 @@ public final class SlotFacts {
     }
 
     /// Returns whether a new task starts before the old one stops. With local data both need room
-    /// on the same node for that.
+    /// on the same node for that. The service's order may have changed since the candidate got the
+    /// old task's addresses.
     public boolean startsFirst() {
+        if (service.startsFirst() && new SlotAddresses(slot).candidateSharesAny()) {
+            return false;
+        }
         if (!service.startsFirst() || !slot.isOutdated() || slot.current().isEmpty()) {
             return service.startsFirst();
         }

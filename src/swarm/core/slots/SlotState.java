@@ -41,7 +41,9 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         return PresentProgress.of(new SlotState(service, slot, tasks, record, roles, view));
     }
 
-    /// Returns the change that stores the record; empty if it is stored already.
+    /// Returns the change that stores the record; empty if it is stored already. The addresses are
+    /// no reason for a change: they are left out of it while a manager may run version 0.11. They
+    /// need none, because each task that gains or loses a role changes the record.
     public Optional<Change> save() {
         SlotRecord next = record.home().isPresent() ? record
                 : record.withoutHome(service.id()).withHolder(Optional.empty());
@@ -50,10 +52,11 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         if (next.isEmpty()) {
             return stored.map(Change.Delete::of);
         }
-        if (stored.isEmpty()) {
-            return Optional.of(new Change.Create(next));
+        if (stored.equals(Optional.of(next))) {
+            return Optional.empty();
         }
-        return stored.get().equals(next) ? Optional.empty() : Optional.of(new Change.Update(next));
+        next = next.withAddresses(new SlotAddresses(this).ofHome());
+        return Optional.of(stored.isEmpty() ? new Change.Create(next) : new Change.Update(next));
     }
 
     /// Most slots of a large deployment have only their first task. They need no record. Only the

@@ -2,12 +2,15 @@ package swarm.core.store;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import swarm.core.model.Network;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Service;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Subnet;
+import swarm.core.model.Task;
 import swarm.core.store.IndexTree.Key;
 
 /// The addresses, subnets, tunnel numbers and ports that the objects of a view use. A search for
@@ -23,8 +26,8 @@ public final class Allocations {
         this.tables = tables;
     }
 
-    /// Returns the distance from an offset in a subnet to the next address that no service or task
-    /// has; 0 for that address itself.
+    /// Returns the distance from an offset in a subnet to the next address that no service, task
+    /// or slot has; 0 for that address itself.
     public long toUnusedAddress(Subnet subnet, long offset) {
         return tables.of(Index.ADDRESSES).distanceToGap(Index.address(subnet, offset));
     }
@@ -32,6 +35,20 @@ public final class Allocations {
     /// The same for an address that no service has and no task holds.
     public long toUnheldAddress(Subnet subnet, long offset) {
         return tables.of(Index.HELD_ADDRESSES).distanceToGap(Index.address(subnet, offset));
+    }
+
+    /// Returns whether no service has an address, and only tasks that pass a test hold it.
+    public boolean isHeldOnlyBy(Subnet subnet, long offset, Predicate<Task> test) {
+        Table<Task> tasks = new Table<>(tables, StoredObject.Kind.TASK, Task.class);
+        return tables.of(Index.HELD_ADDRESSES).find(Index.address(subnet, offset), tasks::find)
+                .stream().allMatch(holder -> holder.filter(test).isPresent());
+    }
+
+    /// Returns the records of the slots that have an address at their home, wanted or not.
+    public List<SlotRecord> slotsWith(Subnet subnet, long offset) {
+        Table<SlotRecord> slots = new Table<>(tables, StoredObject.Kind.SLOT, SlotRecord.class);
+        return tables.of(Index.ADDRESSES).find(Index.address(subnet, offset), slots::find).stream()
+                .flatMap(Optional::stream).toList();
     }
 
     /// Returns the distance from a tunnel number to the next unused one.

@@ -76,11 +76,10 @@ enum Index {
     SUBNETS(object -> each(networks(object), network -> subnet(network.subnet()))),
     /// The tunnel numbers of the same objects.
     VXLAN_IDS(object -> each(networks(object), network -> Key.of(network.vxlanId()))),
-    /// The addresses of services and of all tasks.
+    /// The addresses of services, of all tasks, and of the homes of slots.
     ADDRESSES(Index::addresses),
-    /// The same without those of tasks that have ended for good.
-    HELD_ADDRESSES(object -> object instanceof Task task && !task.holdsAddresses() ? List.of()
-            : addresses(object));
+    /// Those of services, and of tasks that have not ended for good.
+    HELD_ADDRESSES(Index::heldAddresses);
 
     /// Precedes the name of superseded content. No name has this character.
     static final String SUPERSEDED = "~";
@@ -205,12 +204,22 @@ enum Index {
 
     private static List<Key> addresses(StoredObject object) {
         return switch (object) {
-            case Service service -> each(service.endpoint().virtualIps(), ip ->
-                    address(Subnet.parse(ip.addr()).orElseThrow(), ip.addr()));
+            case Service service -> each(service.endpoint().virtualIps(), ip -> address(ip.addr()));
             case Task task -> each(task.networks(), attached ->
                     address(attached.network().subnet(), attached.addresses().getFirst()));
-            case Cluster _, Node _, Network _, Dependency _, SlotRecord _, Volume _ -> List.of();
+            case SlotRecord slot -> each(slot.addresses(), Index::address);
+            case Cluster _, Node _, Network _, Dependency _, Volume _ -> List.of();
         };
+    }
+
+    private static List<Key> heldAddresses(StoredObject object) {
+        boolean holds = object.kind() == StoredObject.Kind.SERVICE
+                || object instanceof Task task && task.holdsAddresses();
+        return holds ? addresses(object) : List.of();
+    }
+
+    private static Key address(String withPrefixLength) {
+        return address(Subnet.parse(withPrefixLength).orElseThrow(), withPrefixLength);
     }
 
     private static Key address(Subnet subnet, String address) {

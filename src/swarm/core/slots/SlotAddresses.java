@@ -1,0 +1,69 @@
+package swarm.core.slots;
+
+import java.util.List;
+import java.util.Optional;
+import swarm.core.model.NodeId;
+import swarm.core.model.Task;
+import swarm.core.model.UpdateProgress;
+
+/// The addresses that a slot with a home keeps from task to task. Many clustered programs store
+/// their peers' addresses with their data.
+///
+/// The addresses never follow the slot to another node, because its old task may still run. On one
+/// node, a new task is prepared with the addresses of the old one, and starts once that has ended.
+/// A task that starts first needs others, and the slot then keeps those.
+///
+/// Departs: Docker gives each task new addresses (moby issue 24170).
+public record SlotAddresses(SlotState slot) {
+    /// Returns the addresses that the slot's next task should get on a node, where they are free.
+    public List<String> forNextTask(NodeId node) {
+        if (!areKept() || startsBesideCurrent()) {
+            return List.of();
+        }
+        boolean isHome = slot.record().home().equals(Optional.of(node));
+        return ofLastTask(node).orElse(isHome ? slot.record().addresses() : List.of());
+    }
+
+    /// Returns the addresses to store with the home. A record of version 0.11 has none, so the task
+    /// that the present change removes counts too.
+    List<String> ofHome() {
+        if (!areKept()) {
+            return List.of();
+        }
+        NodeId home = slot.record().node();
+        List<String> known = ofLastTask(home).orElse(slot.record().addresses());
+        if (!known.isEmpty()) {
+            return known;
+        }
+        SlotState stored = SlotState.of(slot.service(), slot.slot(), slot.view());
+        return new SlotAddresses(stored).ofLastTask(home).orElse(List.of());
+    }
+
+    /// Returns whether the candidate has an address of another task that has not ended.
+    boolean candidateSharesAny() {
+        List<String> own = slot.candidate().map(SlotAddresses::of).orElse(List.of());
+        return !own.isEmpty() && slot.tasks().stream()
+                .filter(task -> task != slot.candidate().orElseThrow() && task.occupiesNode())
+                .anyMatch(task -> of(task).stream().anyMatch(own::contains));
+    }
+
+    /// A job keeps none, because it may have more slots than its network has addresses.
+    private boolean areKept() {
+        return slot.record().home().isPresent() && !slot.service().isJob()
+                && slot.home(slot.current().orElseGet(slot::ownTask)).isPresent();
+    }
+
+    private boolean startsBesideCurrent() {
+        return slot.roles().isAt(UpdateProgress.Stage.TURN) && slot.current().isPresent()
+                && SlotFacts.untimed(slot).startsFirst();
+    }
+
+    private Optional<List<String>> ofLastTask(NodeId node) {
+        return slot.current().or(slot::last).filter(task -> task.nodeId().equals(Optional.of(node)))
+                .map(SlotAddresses::of);
+    }
+
+    private static List<String> of(Task task) {
+        return task.networks().stream().map(attached -> attached.addresses().getFirst()).toList();
+    }
+}
