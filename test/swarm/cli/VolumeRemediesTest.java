@@ -172,6 +172,18 @@ final class VolumeRemediesTest {
         assertEquals("a", site.hosts("db1"));
     }
 
+    @ParameterizedTest @ValueSource(ints = {2, 3})
+    void offeredMoveKeepsTheLimitOfReplicasPerNode(int replicas) {
+        VolumeSite site = new VolumeSite(true);
+        site.create("db", "--replicas " + replicas + " --replicas-max-per-node 1 " + WRITE);
+        site.type("node update --availability drain a");
+        assertEquals(replicas == 2, site.problems().toString().contains("service move"));
+        if (replicas == 2) {
+            site.follow("To move now");
+            assertEquals(2, site.hosts("db").length());
+        }
+    }
+
     @Test void slotThatHasLeftItsDataReturnsOrStays() {
         for (String stay : List.of("", "service move db1.1 a", "service update -d --force db1")) {
             VolumeSite site = withDatabase(false);

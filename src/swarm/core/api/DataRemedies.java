@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
+import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.Volume;
+import swarm.core.scheduler.MoveCheck;
+import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 
 /// Fits the remedy for a task that is apart from its data to the nodes that exist now.
@@ -49,7 +52,7 @@ record DataRemedies(Task task, SlotRecord slot, View view) {
 
     /// Returns the offer to move, after a space; empty if no other node is eligible.
     private String toLeave() {
-        return view.otherNodeFor(task.spec(), slot.node())
+        return moveCheck().flatMap(check -> check.otherNode(slot.node()))
                 .map(node -> " To move now, without the data, run " + move(node) + ".").orElse("");
     }
 
@@ -94,9 +97,24 @@ record DataRemedies(Task task, SlotRecord slot, View view) {
         String word = view.nameOrId(other.get());
         String purpose = named.size() == 1 ? "To return to it, "
                 : "Several nodes have that name. To use the data on " + word + ", ";
-        String first = other.get().schedulableAsHome() ? "" : "make " + word + " available and ";
-        return note.withRemedy(
-                purpose + first + "run " + move(word) + ". To stay, run " + stay + ".");
+        return note.withRemedy(purpose + toPrepare(other.get()) + "run " + move(word)
+                + ". To stay, run " + stay + ".");
+    }
+
+    /// Returns the step before a move to the node; empty if it takes the task now.
+    private String toPrepare(Node node) {
+        String word = view.nameOrId(node);
+        if (!node.schedulableAsHome()) {
+            return "make " + word + " available and ";
+        }
+        return moveCheck().flatMap(check -> check.obstacle(node))
+                .map(obstacle -> "let " + word + " take the task (" + obstacle + ") and ")
+                .orElse("");
+    }
+
+    private Optional<MoveCheck> moveCheck() {
+        return view.service(task.serviceId())
+                .map(service -> new MoveCheck(SlotState.of(service, Slot.of(task), view)));
     }
 
     private String move(String node) {

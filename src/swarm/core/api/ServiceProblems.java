@@ -15,6 +15,7 @@ import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
+import swarm.core.scheduler.MoveCheck;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 import swarm.core.volumes.VolumeProblems;
@@ -67,8 +68,8 @@ final class ServiceProblems {
         String slot = SlotRecord.name(first);
         String more = staying.size() > 1 ? " (and " + (staying.size() - 1) + " more)" : "";
         String host = view.nodeOf(first).orElseThrow().description().hostname();
-        Optional<String> other =
-                view.otherNodeFor(service.spec().taskTemplate(), first.nodeId().orElseThrow());
+        Optional<String> other = new MoveCheck(SlotState.of(service, Slot.of(first), view))
+                .otherNode(first.nodeId().orElseThrow());
         String restart = Storage.of(first, service) == Storage.LOCAL && other.isPresent()
                 ? "it again elsewhere, without its data, run `swarm service move " + slot + " "
                         + other.get() + "`"

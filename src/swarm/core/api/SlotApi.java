@@ -101,7 +101,7 @@ final class SlotApi {
                     number + (service.jobStatus().isPresent() ? 1 : 0)), latestView);
             Optional<String> refusal = whyNotMovable(slot, node);
             if (refusal.isEmpty() && !undo) {
-                refusal = whyNotOn(node, slot);
+                refusal = new MoveCheck(slot).refusal(node);
             }
             refuseIf(refusal.isPresent(), 409, "cannot move " + service.spec().name() + "." + number
                     + " to " + node.description().hostname() + ": " + refusal.orElse(""));
@@ -145,23 +145,6 @@ final class SlotApi {
                     + "them, or use a constraint");
         }
         return Optional.empty();
-    }
-
-    private static Optional<String> whyNotOn(Node node, SlotState slot) {
-        if (!slot.service().spec().taskTemplate().allows(node)) {
-            return Optional.of("the constraints of the service exclude the node; change them");
-        }
-        if (slot.tasks().stream().anyMatch(task -> task.serves() && task.isOn(node))) {
-            return Optional.empty();
-        }
-        if (!node.schedulableAsHome() || !node.reports()) {
-            return Optional.of("the node takes no tasks; it must be ready and active");
-        }
-        if (slot.service().updatePaused()) {
-            return Optional.of("its update is paused; roll it back or mend it first");
-        }
-        return MoveCheck.obstacle(slot, node)
-                .map(obstacle -> obstacle + "; change that, or choose another node");
     }
 
     private static boolean wasLastOn(Node node, SlotState slot) {

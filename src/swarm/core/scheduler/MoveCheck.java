@@ -1,23 +1,66 @@
 package swarm.core.scheduler;
 
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Function;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.slots.SlotState;
 
 /// Asks the scheduler's filters before a slot is moved, so that a move which cannot happen now is
-/// refused, and does not happen at some later time.
+/// refused, and does not happen at some later time. A remedy offers only a move that passes.
 public final class MoveCheck {
-    private MoveCheck() { }
+    private final SlotState slot;
+    private final Function<Node, NodeInfo> usage;
 
-    /// Returns why the node would not take the slot's next task; empty if it would.
-    public static Optional<String> obstacle(SlotState slot, Node node) {
+    public MoveCheck(SlotState slot) {
+        this(slot, node -> withOtherSlots(node, slot));
+    }
+
+    /// For the scheduler, which knows the `usage` of each node without reading its tasks.
+    MoveCheck(SlotState slot, Function<Node, NodeInfo> usage) {
+        this.slot = slot;
+        this.usage = usage;
+    }
+
+    private static NodeInfo withOtherSlots(Node node, SlotState slot) {
         NodeInfo info = new NodeInfo(node);
         slot.view().tasksOn(node.id()).stream()
                 .filter(task -> task.wanted() && !Slot.of(task).equals(slot.slot()))
                 .forEach(info::add);
+        return info;
+    }
+
+    /// Returns why the slot cannot move to the node, with the remedy; empty if it can.
+    public Optional<String> refusal(Node node) {
+        if (!slot.service().spec().taskTemplate().allows(node)) {
+            return Optional.of("the constraints of the service exclude the node; change them");
+        }
+        if (slot.tasks().stream().anyMatch(task -> task.serves() && task.isOn(node))) {
+            return Optional.empty();
+        }
+        if (!node.schedulableAsHome() || !node.reports()) {
+            return Optional.of("the node takes no tasks; it must be ready and active");
+        }
+        if (slot.service().updatePaused()) {
+            return Optional.of("its update is paused; roll it back or mend it first");
+        }
+        return obstacle(node).map(obstacle -> obstacle + "; change that, or choose another node");
+    }
+
+    /// Returns why the node would not take the slot's next task; empty if it would.
+    public Optional<String> obstacle(Node node) {
         Task next = slot.nextTask();
-        return Filter.obstacleAtHome(Filter.of(next, slot.view()), info, next);
+        return Filter.obstacleAtHome(Filter.of(next, slot.view()), usage.apply(node), next);
+    }
+
+    /// Returns the word in a command for a node besides `present` that the slot can move to.
+    public Optional<String> otherNode(NodeId present) {
+        return slot.view().nodes().stream()
+                .filter(node -> !node.id().equals(present) && node.schedulable())
+                .sorted(Comparator.comparing(node -> node.description().hostname()))
+                .filter(node -> refusal(node).isEmpty()).findFirst().map(slot.view()::nameOrId);
     }
 }

@@ -98,7 +98,7 @@ final class VolumePlacer {
         }
         Node node = best.getFirst();
         String obstacle = Filter.obstacleAtHome(filters, nodes.get(node.id()), task).orElseThrow();
-        return refuse(node.id(), wait.forNode(node, obstacle), wait.choice());
+        return refuse(node.id(), wait.forNode(node, obstacle, nodes), wait.choice());
     }
 
     /// The error has the remedy too, because Docker's clients show nothing else.

@@ -2,13 +2,17 @@ package swarm.core.scheduler;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
+import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.VolumeUse;
+import swarm.core.slots.SlotState;
 import swarm.core.slots.SlotStorage;
 import swarm.core.store.View;
 import swarm.core.volumes.Copy;
@@ -20,14 +24,16 @@ record VolumeWait(VolumeChoice choice, View view) {
     private static final int HOSTS_MAX = 5;
 
     /// The node with the task's volumes cannot take it.
-    Problem forNode(Node node, String obstacle) {
+    Problem forNode(Node node, String obstacle, SortedMap<NodeId, NodeInfo> nodes) {
         Task task = choice.task();
         String data = SlotRecord.describe(host(node),
                 VolumeUse.of(task).stream().map(VolumeUse::name).toList());
         Problem problem = Problem.Kind.DATA_AWAITED.about(host(node), "waiting for data on " + data
                 + ": " + obstacle + "; the slot is pinned");
-        String away = view.otherNodeFor(task.spec(), node.id()).filter(_ -> canBeMoved())
-                .map(this::move).orElse(unpin());
+        MoveCheck check = new MoveCheck(SlotState.of(choice.service(), Slot.of(task), view),
+                other -> nodes.get(other.id()));
+        String away = canBeMoved() ? check.otherNode(node.id()).map(this::move).orElse(unpin())
+                : unpin();
         String toUse = node.spec().availability() == Node.Availability.ACTIVE ? problem.remedy()
                 : "Run `swarm node update --availability active " + view.nameOrId(node) + "`.";
         return problem.withRemedy(

@@ -1,7 +1,6 @@
 package swarm.core.store;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -19,7 +18,6 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
-import swarm.core.model.TaskSpec;
 import swarm.core.model.Version;
 import swarm.core.model.Volume;
 import swarm.core.store.IndexTree.Key;
@@ -109,13 +107,6 @@ public final class View {
     public String nameOrId(Node node) {
         String name = node.description().hostname();
         return nodeTable().named(name).size() > 1 ? node.key() : name;
-    }
-
-    /// Returns the same for a node other than `present` that takes such tasks.
-    public Optional<String> otherNodeFor(TaskSpec spec, NodeId present) {
-        return nodes().stream().filter(node -> !node.id().equals(present))
-                .filter(node -> node.schedulable() && spec.allows(node)).map(this::nameOrId)
-                .min(Comparator.naturalOrder());
     }
 
     public Table<Service> serviceTable() {
