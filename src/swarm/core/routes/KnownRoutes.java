@@ -82,7 +82,7 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
         }
         for (AgentMessage.VirtualIpUpdate update : message.virtualIps()) {
             now = now.withOptional(update.network(), now.find(update.network())
-                    .map(table -> table.withAllocated(update.added(), update.gone())));
+                    .map(table -> table.withAllocated(update)));
         }
         return new KnownRoutes(peers, forwarding, backends, message.port(), now, local, answered);
     }

@@ -21,6 +21,7 @@ import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskNetwork;
+import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.TemplateExpansion;
 import swarm.core.protocol.AgentMessage;
@@ -190,7 +191,7 @@ final class NetworkEndpoints {
             String network = attached.network().id();
             endpoints.put(network, new Attached(attached.network(), new NetworkEndpoint(task.id(),
                     attached.address(), node.id(), node.host(), names,
-                    serviceNames(task, network),
+                    serviceNames(task.serviceName(), task.spec(), network),
                     service.flatMap(found -> found.virtualIp(network)).orElse(""), nameservers,
                     running, false, false,
                     attached.network().spec().internal() && isRoutedOut(task))));
@@ -221,9 +222,10 @@ final class NetworkEndpoints {
         return List.copyOf(names);
     }
 
-    private static List<String> serviceNames(Task task, String network) {
-        List<String> names = new ArrayList<>(List.of(task.serviceName()));
-        task.spec().networks().stream().filter(attachment -> attachment.target().equals(network))
+    /// Returns a service's name, and its aliases on a network.
+    static List<String> serviceNames(String service, TaskSpec spec, String network) {
+        List<String> names = new ArrayList<>(List.of(service));
+        spec.networks().stream().filter(attachment -> attachment.target().equals(network))
                 .map(NetworkAttachment::aliases).forEach(names::addAll);
         return names.stream().distinct().toList();
     }

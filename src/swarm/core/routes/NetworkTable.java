@@ -7,6 +7,7 @@ import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage;
 import swarm.core.store.SharedMap;
 
 /// A network and all tasks on it, on whatever node they are. It is immutable. Its indexes follow
@@ -18,10 +19,12 @@ import swarm.core.store.SharedMap;
 /// - `blocks`: the same tasks, by the first address in the /24 of their virtual IP.
 /// - `attached`: the users' containers by node.
 /// - `allocated`: the virtual IPs of all services, with or without tasks, each as its own key.
-///   Empty under a leader of version 0.10.
+/// - `services`: the name and the aliases of the service at each of these. They are not saved, and
+///   a leader of version 0.11 sends none.
 public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> endpoints,
         EndpointIndex addresses, EndpointIndex places, EndpointIndex virtualIps,
-        EndpointIndex blocks, EndpointIndex attached, SharedMap<String, String> allocated) {
+        EndpointIndex blocks, EndpointIndex attached, SharedMap<String, String> allocated,
+        SharedMap<String, List<String>> services) {
     public static NetworkTable of(Network network, List<NetworkEndpoint> endpoints) {
         EndpointIndex addresses = new EndpointIndex(endpoint -> List.of(endpoint.address()));
         EndpointIndex places = new EndpointIndex(endpoint -> List.of(place(endpoint)));
@@ -32,7 +35,7 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         EndpointIndex attached = new EndpointIndex(
                 endpoint -> endpoint.attached() ? List.of(endpoint.node().text()) : List.of());
         return new NetworkTable(network, SharedMap.empty(), addresses, places, virtualIps, blocks,
-                attached, SharedMap.empty()).with(endpoints, List.of());
+                attached, SharedMap.empty(), SharedMap.empty()).with(endpoints, List.of());
     }
 
     /// Returns the table after a change.
@@ -46,20 +49,24 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         }
         List<SharedMap.Difference<TaskId, NetworkEndpoint>> changes = now.since(endpoints);
         return new NetworkTable(network, now, addresses.with(changes), places.with(changes),
-                virtualIps.with(changes), blocks.with(changes), attached.with(changes), allocated);
+                virtualIps.with(changes), blocks.with(changes), attached.with(changes), allocated,
+                services);
     }
 
-    /// Returns the table after services have got and lost virtual IPs.
-    public NetworkTable withAllocated(List<String> added, List<String> gone) {
+    /// Returns the table after services have got and lost virtual IPs and names.
+    public NetworkTable withAllocated(AgentMessage.VirtualIpUpdate update) {
         SharedMap<String, String> now = allocated;
-        for (String address : gone) {
+        SharedMap<String, List<String>> named = services;
+        for (String address : update.gone()) {
             now = now.without(address);
+            named = named.without(address);
         }
-        for (String address : added) {
+        for (String address : update.added()) {
             now = now.with(address, address);
+            named = named.withOptional(address, Optional.ofNullable(update.names().get(address)));
         }
         return new NetworkTable(network, endpoints, addresses, places, virtualIps, blocks, attached,
-                now);
+                now, named);
     }
 
     /// Returns the addresses whose endpoints or services differ from those of an earlier table.
@@ -131,7 +138,8 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         return this == other || other instanceof NetworkTable table
                 && network.equals(table.network) && endpoints.size() == table.endpoints.size()
                 && endpoints.since(table.endpoints).isEmpty()
-                && allocated.since(table.allocated).isEmpty();
+                && allocated.since(table.allocated).isEmpty()
+                && services.since(table.services).isEmpty();
     }
 
     @Override public int hashCode() {

@@ -7,17 +7,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.StoreEvent;
 
-/// The virtual addresses on each network, as committed. A service has its addresses also while it
-/// has no task, and nodes then refuse its clients.
+/// The virtual addresses on each network, as committed. A service has its addresses and names also
+/// while it has no task, and nodes then refuse its clients.
 final class VirtualIps {
+    private record Owner(ServiceId service, List<String> names) { }
+
     /// By network id, the service of each address. No network is empty.
-    private final TreeMap<String, TreeMap<String, ServiceId>> networks = new TreeMap<>();
+    private final TreeMap<String, TreeMap<String, Owner>> networks = new TreeMap<>();
 
     /// By network id, the addresses that have changed since `takeChanges`.
     private final TreeMap<String, TreeSet<String>> changed = new TreeMap<>();
@@ -29,7 +31,8 @@ final class VirtualIps {
         switch (event) {
             case StoreEvent.Created(Service service) -> add(service);
             case StoreEvent.Updated(Service before, Service service) -> {
-                if (!before.endpoint().virtualIps().equals(service.endpoint().virtualIps())) {
+                if (!before.endpoint().virtualIps().equals(service.endpoint().virtualIps())
+                        || !attachments(before).equals(attachments(service))) {
                     remove(before);
                     add(service);
                 }
@@ -39,21 +42,31 @@ final class VirtualIps {
         }
     }
 
+    private static List<NetworkAttachment> attachments(Service service) {
+        return service.spec().taskTemplate().networks();
+    }
+
     void add(Service service) {
-        change(service, (addresses, address) -> addresses.put(address, service.id()));
+        change(service, true);
     }
 
     private void remove(Service service) {
-        change(service, (addresses, address) -> addresses.remove(address, service.id()));
+        change(service, false);
     }
 
-    /// Calls `edit` for each address of a service, with the addresses of its network.
-    private void change(Service service, BiConsumer<TreeMap<String, ServiceId>, String> edit) {
+    private void change(Service service, boolean exists) {
         for (var ip : service.endpoint().virtualIps()) {
             String network = ip.networkId();
             String address = service.virtualIp(network).orElseThrow();
-            edit.accept(networks.computeIfAbsent(network, _ -> new TreeMap<>()), address);
-            if (networks.get(network).isEmpty()) {
+            TreeMap<String, Owner> owners = networks.computeIfAbsent(network, _ -> new TreeMap<>());
+            if (exists) {
+                owners.put(address, new Owner(service.id(), NetworkEndpoints.serviceNames(
+                        service.spec().name(), service.spec().taskTemplate(), network)));
+            } else if (owners.containsKey(address)
+                    && owners.get(address).service().equals(service.id())) {
+                owners.remove(address);
+            }
+            if (owners.isEmpty()) {
                 networks.remove(network);
             }
             changed.computeIfAbsent(network, _ -> new TreeSet<>()).add(address);
@@ -66,8 +79,18 @@ final class VirtualIps {
         if (!networks.containsKey(network)) {
             return Optional.empty();
         }
-        return Optional.of(complete.computeIfAbsent(network, _ -> new AgentMessage.VirtualIpUpdate(
-                network, List.copyOf(networks.get(network).keySet()), List.of())));
+        return Optional.of(complete.computeIfAbsent(network,
+                _ -> update(network, networks.get(network).keySet())));
+    }
+
+    /// Returns the present state of some addresses.
+    private AgentMessage.VirtualIpUpdate update(String network, Set<String> addresses) {
+        TreeMap<String, Owner> owners = networks.getOrDefault(network, new TreeMap<>());
+        TreeMap<String, List<String>> names = new TreeMap<>();
+        addresses.stream().filter(owners::containsKey)
+                .forEach(address -> names.put(address, owners.get(address).names()));
+        return new AgentMessage.VirtualIpUpdate(network, List.copyOf(names.keySet()),
+                addresses.stream().filter(address -> !names.containsKey(address)).toList(), names);
     }
 
     boolean hasChanged() {
@@ -77,12 +100,7 @@ final class VirtualIps {
     /// Returns the changes since the last call, by network id.
     Map<String, AgentMessage.VirtualIpUpdate> takeChanges() {
         Map<String, AgentMessage.VirtualIpUpdate> updates = new LinkedHashMap<>();
-        changed.forEach((network, addresses) -> {
-            Set<String> now = networks.getOrDefault(network, new TreeMap<>()).keySet();
-            updates.put(network, new AgentMessage.VirtualIpUpdate(network,
-                    addresses.stream().filter(now::contains).toList(),
-                    addresses.stream().filter(address -> !now.contains(address)).toList()));
-        });
+        changed.forEach((network, addresses) -> updates.put(network, update(network, addresses)));
         changed.clear();
         return updates;
     }

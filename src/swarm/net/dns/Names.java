@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
@@ -20,6 +21,11 @@ import swarm.core.routes.NetworkTable;
 /// The names on the swarm's networks, one [Zone] for each. A container is known by its source
 /// address, and finds only the names on its own networks. If its own stack has a name, those of
 /// other stacks do not count.
+///
+/// A service's name resolves as long as the service exists. While no task serves, its virtual
+/// address refuses clients. Such a service gives way to one that serves, and to a container.
+///
+/// Departs: in Docker that name is unknown, so a proxy cannot start before its backends.
 public final class Names {
     /// The engine's resolver forwards queries of other types, also for names that it has.
     private static final List<Integer> TYPES =
@@ -105,8 +111,25 @@ public final class Names {
     private List<String> addresses(String client, String name) {
         String own = container(client).map(Zone::stack).orElse(Zone.ANY_STACK);
         List<Zone> reached = zones(client);
-        return find(reached, own, name).or(() -> find(reached, Zone.ANY_STACK, name))
-                .orElse(List.of());
+        Optional<List<String>> ofTasks = find(reached, own, name);
+        if (ofTasks.isPresent()) {
+            return ofTasks.get().isEmpty() ? virtualIps(reached, own, name) : ofTasks.get();
+        }
+        List<String> withoutTasks = virtualIps(reached, own, name);
+        if (!withoutTasks.isEmpty()) {
+            return first(reached, zone -> zone.outsideStacks(name)).orElse(withoutTasks);
+        }
+        return find(reached, Zone.ANY_STACK, name).filter(found -> !found.isEmpty())
+                .orElseGet(() -> virtualIps(reached, Zone.ANY_STACK, name));
+    }
+
+    private static List<String> virtualIps(List<Zone> zones, String stack, String name) {
+        return first(zones, zone -> zone.virtualIps(stack, name)).orElse(List.of());
+    }
+
+    private static Optional<List<String>> first(List<Zone> zones,
+            Function<Zone, List<String>> lookup) {
+        return zones.stream().map(lookup).filter(found -> !found.isEmpty()).findFirst();
     }
 
     /// Like [Zone#find], in the first zone that has addresses for the name.

@@ -1,6 +1,5 @@
 package swarm.net.dns;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,7 +15,7 @@ import swarm.runtime.Cache;
 /// The names on one network. They never change, and any thread may ask for them.
 ///
 /// - A service's name and its aliases resolve to its virtual address, or without one to its running
-///   tasks.
+///   tasks. [#find] has only the services that serve, and [#virtualIps] all.
 /// - `tasks.` and such a name resolve to the running tasks.
 /// - A container's name, its short id and its host name resolve to the container; if several have
 ///   the name, to those that run. A user's container that is stopped has no name.
@@ -38,6 +37,7 @@ public final class Zone {
     private final EndpointIndex names;
     private final EndpointIndex dotted;
     private final EndpointIndex withServers;
+    private final ServiceNames services;
     /// Only for names in `names`. A service may have thousands of tasks.
     private final Cache<Query, Optional<List<String>>> answers = new Cache<>(ANSWERS_MAX);
 
@@ -53,6 +53,7 @@ public final class Zone {
                 .filter(name -> name.contains(".")).toList());
         withServers = new EndpointIndex(
                 its -> its.nameservers().isEmpty() ? List.of() : List.of(NetworkTable.place(its)));
+        services = ServiceNames.NONE;
     }
 
     private Zone(Zone before, NetworkTable now, List<NodeId> lostNow) {
@@ -62,6 +63,7 @@ public final class Zone {
         names = before.names.with(changes);
         dotted = before.dotted.with(changes);
         withServers = before.withServers.with(changes);
+        services = before.services.with(now.services());
     }
 
     /// Returns the zone of a later table. Only the differences are read.
@@ -84,15 +86,41 @@ public final class Zone {
     }
 
     /// Returns the addresses that a name in lower case has in a stack; empty if it is unknown. A
-    /// service without a running task has its names, but no address.
+    /// service whose tasks do not run has its names, but no address.
     Optional<List<String>> find(String stack, String name) {
+        return readings(name).flatMap(each -> findWhole(stack, each).stream()).findFirst();
+    }
+
+    /// Returns the virtual addresses of the services with a name, whether or not they serve. The
+    /// tasks show them too, for a node that lacks [NetworkTable#services].
+    List<String> virtualIps(String stack, String name) {
+        TreeSet<String> addresses = new TreeSet<>();
+        readings(name).forEach(each -> {
+            services.find(each).forEach((address, itsNames) -> {
+                if (isIn(stack, itsNames)) {
+                    addresses.add(address);
+                }
+            });
+            tasks(stack, each).forEach(task -> addresses.add(task.virtualIp()));
+        });
+        addresses.remove("");
+        return List.copyOf(addresses);
+    }
+
+    /// Returns the addresses of the containers that have a name themselves, and are in no stack.
+    List<String> outsideStacks(String name) {
+        return readings(name).flatMap(each -> containers(each).stream())
+                .filter(container -> stack(container).equals(ANY_STACK))
+                .map(NetworkEndpoint::address).toList();
+    }
+
+    /// Returns a name, and then the same without the network's. A service may have the name of its
+    /// network: `tasks.web` is then a whole name.
+    private Stream<String> readings(String name) {
         String suffix = "." + table.network().name().toLowerCase(Locale.ROOT);
-        // A service may have the name of its network: `tasks.web` is then a whole name.
-        Optional<List<String>> whole = findWhole(stack, name);
-        if (whole.isPresent() || !name.endsWith(suffix)) {
-            return whole;
-        }
-        return findWhole(stack, name.substring(0, name.length() - suffix.length()));
+        return name.endsWith(suffix)
+                ? Stream.of(name, name.substring(0, name.length() - suffix.length()))
+                : Stream.of(name);
     }
 
     private Optional<List<String>> findWhole(String stack, String name) {
@@ -105,7 +133,9 @@ public final class Zone {
     }
 
     private Optional<List<String>> resolve(String stack, String name) {
-        TreeSet<String> addresses = new TreeSet<>(ofContainers(stack, name));
+        TreeSet<String> addresses = new TreeSet<>();
+        containers(name).stream().filter(container -> isIn(stack, container.serviceNames()))
+                .forEach(container -> addresses.add(container.address()));
         List<NetworkEndpoint> ofService = tasks(stack, name);
         List<NetworkEndpoint> ofTasks = tasks(stack, afterTasks(name));
         boolean known = !addresses.isEmpty() || !ofService.isEmpty() || !ofTasks.isEmpty();
@@ -121,23 +151,16 @@ public final class Zone {
                 lost);
     }
 
-    /// Returns the addresses of the containers that have a name themselves.
-    private List<String> ofContainers(String stack, String name) {
+    /// Returns the containers that have a name themselves.
+    private List<NetworkEndpoint> containers(String name) {
         List<NetworkEndpoint> all = named(name).filter(its -> has(its.names(), name)).toList();
         boolean anyRuns = all.stream().anyMatch(NetworkEndpoint::running);
-        List<String> addresses = new ArrayList<>();
-        for (NetworkEndpoint container : all) {
-            boolean counts = anyRuns ? container.running() : !container.attached();
-            if (counts && isIn(stack, container)) {
-                addresses.add(container.address());
-            }
-        }
-        return addresses;
+        return all.stream().filter(its -> anyRuns ? its.running() : !its.attached()).toList();
     }
 
     private List<NetworkEndpoint> tasks(String stack, String service) {
-        return named(service).filter(its -> has(its.serviceNames(), service) && isIn(stack, its))
-                .toList();
+        return named(service).filter(its -> has(its.serviceNames(), service))
+                .filter(its -> isIn(stack, its.serviceNames())).toList();
     }
 
     private Stream<NetworkEndpoint> named(String name) {
@@ -147,8 +170,12 @@ public final class Zone {
     /// Returns `STACK_` for a task of a stack, otherwise [#ANY_STACK]. `docker stack deploy` names
     /// a service `STACK_NAME`, and gives it `NAME` as its last alias on each network.
     static String stack(NetworkEndpoint task) {
-        for (String alias : task.serviceNames().reversed()) {
-            String service = task.serviceNames().getFirst();
+        return stack(task.serviceNames());
+    }
+
+    private static String stack(List<String> serviceNames) {
+        for (String alias : serviceNames.reversed()) {
+            String service = serviceNames.getFirst();
             if (service.endsWith("_" + alias)) {
                 return service.substring(0, service.length() - alias.length());
             }
@@ -156,8 +183,8 @@ public final class Zone {
         return ANY_STACK;
     }
 
-    private static boolean isIn(String stack, NetworkEndpoint task) {
-        return stack.equals(ANY_STACK) || stack.equals(stack(task));
+    private static boolean isIn(String stack, List<String> serviceNames) {
+        return stack.equals(ANY_STACK) || stack.equals(stack(serviceNames));
     }
 
     /// Returns `web` for `tasks.web`; empty for other names.

@@ -122,6 +122,25 @@ class SessionNetworksTest extends DispatcherFixture {
         assertEquals(before, before.with(now.since(before)), "its saved tasks stay");
     }
 
+    @Test
+    void nodeKnowsTheNamesOfServicesWithoutTasks() {
+        createService("first", "10.0.1.2");
+        commit();
+        startLeader();
+        register();
+        start("t1", "n1", "10.0.1.11");
+        KnownRoutes known = KnownRoutes.NONE.with(next());
+        assertEquals(List.of(List.of("first")), known.networks().first().services().values());
+        Service first = latestView.service(new ServiceId("first")).orElseThrow();
+        change(new Change.Update(first.withSpec(LeaderFixture.replicated("first", 0,
+                "'Networks':[{'Target':'" + NET.id() + "','Aliases':['www']}]", ""),
+                Optional.empty()).withVirtualIps(first.endpoint().virtualIps())));
+        known = known.with(next());
+        assertEquals("[[first, www]]", known.networks().first().services().values().toString());
+        change(Change.Delete.of(latestView.service(first.id()).orElseThrow()));
+        assertEquals(List.of(), known.with(next()).networks().first().services().values());
+    }
+
     private static Task in(Task task, TaskState state) {
         return task.withStatus(TaskStatus.of(WALL, state, "set"));
     }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import sim.TestObjects;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.TaskId;
+import swarm.core.protocol.AgentMessage.VirtualIpUpdate;
 import swarm.core.routes.NetworkTable;
 import swarm.net.kernel.Tables;
 
@@ -140,6 +142,60 @@ final class NamesTest {
                     Tables.table(TestObjects.network(own, 2, false), web, task("a", "db", 12))));
             assertEquals("[10.0.1.12]", addresses(CLIENT, "db").toString(), own);
         }
+    }
+
+    /// Returns the table with a service at a virtual address of `front`.
+    private static NetworkTable with(NetworkTable table, int address, String... serviceNames) {
+        TreeMap<String, List<String>> named = new TreeMap<>();
+        named.put("10.0.1." + address, List.of(serviceNames));
+        return table.withAllocated(new VirtualIpUpdate("", List.copyOf(named.keySet()), List.of(),
+                named));
+    }
+
+    private void follow(NetworkTable table) {
+        names = names.with(List.of(table), List.of());
+    }
+
+    @Test void nameOfAServiceResolvesAsLongAsItExists() {
+        NetworkTable table = with(front, 3, "Db", "old");
+        follow(table);
+        for (String name : List.of("db", "OLD", "db.front")) {
+            assertEquals("[10.0.1.3]", addresses(CLIENT, name).toString(), name);
+        }
+        assertEquals("[]", addresses(CLIENT, "tasks.db").toString());
+        follow(with(table, 3, "Db", "new"));
+        assertEquals("[]", addresses(CLIENT, "old").toString());
+        assertEquals("[10.0.1.3]", addresses(CLIENT, "new").toString());
+        follow(table.withAllocated(new VirtualIpUpdate("", List.of(), List.of("10.0.1.3"))));
+        assertEquals("[]", addresses(CLIENT, "db").toString());
+    }
+
+    @Test void tasksThatDoNotServeShowTheVirtualAddressToANodeWithoutTheNames() {
+        follow(Tables.table(front.network(),
+                Tables.stopping(Tables.web(1, CLIENT, 1, "10.0.1.2"))));
+        assertEquals("[10.0.1.2]", addresses(CLIENT, "web").toString());
+        assertEquals("[]", addresses(CLIENT, "tasks.web").toString());
+    }
+
+    @Test void serviceThatDoesNotServeGivesWayToOneThatDoesAndToAContainer() {
+        follow(with(with(front, 2, "web", "www"), 3, "green", "www", "host2"));
+        assertEquals("[10.0.1.2]", addresses(CLIENT, "www").toString());
+        assertEquals("[10.0.1.12]", addresses(CLIENT, "host2").toString());
+        NetworkEndpoint client = task("a", "app", 11);
+        names = new Names(List.of(with(Tables.table(front.network(), client), 3, "web"),
+                Tables.table(TestObjects.network("later", 2, false), client,
+                        Tables.web(2, "10.0.2.12", 2, "10.0.2.2"))));
+        assertEquals("[10.0.2.2]", addresses(CLIENT, "web").toString(), "on another network");
+    }
+
+    @Test void ownStackComesFirstWithoutTasksButHidesNoContainer() {
+        NetworkTable table = Tables.table(front.network(), task("a", "web", 11),
+                task("b", "db", 14), task("c", "web", 15), Tables.web(2, "10.0.1.12", 2, ""));
+        follow(with(with(with(table, 3, "a_db", "db"), 4, "a_host2", "host2"), 5, "b_mq", "mq"));
+        assertEquals("[10.0.1.3]", addresses(CLIENT, "db").toString());
+        assertEquals("[10.0.1.14]", addresses("10.0.1.15", "db").toString());
+        assertEquals("[10.0.1.12]", addresses(CLIENT, "host2").toString());
+        assertEquals("[10.0.1.5]", addresses(CLIENT, "mq").toString());
     }
 
     @Test void otherTypesOfRecordsAreLeftToTheUpstreamServers() {
