@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -87,6 +86,9 @@ public final class Agent {
     /// True once this session has brought the full set of assignments. Nothing is removed before
     /// that.
     private boolean hasFullSet;
+
+    /// True once the managers have stored the present state of every task in this session.
+    private boolean caughtUp;
 
     /// True if no manager was answering at the last step.
     private boolean alone;
@@ -390,17 +392,8 @@ public final class Agent {
     }
 
     private void onListed(List<Container> containers, List<AgentOutput> out) {
-        SortedMap<String, Container> byTask = new TreeMap<>();
-        for (Container container : containers) {
-            String task = container.labels().getOrDefault(Container.TASK, "");
-            Optional<TaskMachine> machine = machines.wake(new TaskId(task));
-            if (self.owns(container) && machine.filter(own -> own.owns(container)).isPresent()) {
-                byTask.put(task, container);
-            }
-        }
         unassigned.onListed(containers, self, machines.ids(), hasFullSet, out);
-        machines.wakeAll().forEach(machine ->
-                machine.listed(Optional.ofNullable(byTask.get(machine.id().text()))));
+        machines.onListed(containers.stream().filter(self::owns).toList());
     }
 
     private void onEvent(EngineEvent event, long now, List<AgentOutput> out) {
@@ -445,7 +438,7 @@ public final class Agent {
     /// Takes all steps that are possible now. Returns the engine calls to make.
     private List<AgentOutput> advance(long now, Instant wallClock) {
         List<AgentOutput> started = new ArrayList<>();
-        for (EngineCall call : engine.startCalls(now, this::liveContainers)) {
+        for (EngineCall call : engine.startCalls(now, machines::liveContainers)) {
             calls.start(new PendingCalls.Caller.OfWatch(), call, started);
         }
         attached.startCall(now).ifPresent(call ->
@@ -498,11 +491,6 @@ public final class Agent {
                         .isEmpty());
     }
 
-    private List<String> liveContainers() {
-        return machines.all().stream().filter(machine -> !machine.status().state().terminal())
-                .flatMap(machine -> machine.containerId().stream()).toList();
-    }
-
     /// Collects the new statuses for the disk and the managers. A machine with one stays active,
     /// because the routes see its state only in the next step.
     private void save(long now, List<AgentOutput> out) {
@@ -525,8 +513,10 @@ public final class Agent {
     }
 
     private void report(long now, Instant wallClock, List<AgentOutput> out) {
+        boolean knowsTasks = hasFullSet && engine.error(now).isEmpty();
+        caughtUp = session.live() && (caughtUp || knowsTasks && hasNothingToReport());
         engine.description(now, routes.tables().dataPath(), problemsOfParts())
-                .ifPresent(session::describe);
+                .ifPresent(host -> session.describe(host.withCatchingUp(!caughtUp)));
         session.tick(now, wallClock, out);
         if (session.live()) {
             volumes.takeReport(session.id()).map(AgentOutput.ToManager::new).ifPresent(out::add);
@@ -538,11 +528,14 @@ public final class Agent {
     /// Lets the daemon stop once the managers know of the stop, and of every container that ended
     /// before it. A container that ends later is not replaced until the daemon's time is over.
     private void checkAnnounced(List<AgentOutput> out) {
-        if (announcing && (alone || session.live() && reporter.idle() && !engine.waits()
-                && !calls.anyInspection())) {
+        if (announcing && (alone || session.live() && hasNothingToReport())) {
             announcing = false;
             out.add(new AgentOutput.Event(new AgentEvent.ReadyToStop()));
         }
+    }
+
+    private boolean hasNothingToReport() {
+        return reporter.idle() && !engine.waits() && !calls.anyInspection();
     }
 
     private long deadlineAfter(long now) {

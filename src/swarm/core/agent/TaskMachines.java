@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import swarm.core.engine.Container;
 import swarm.core.agent.PendingCalls.Lane;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.Dependency;
@@ -170,5 +171,24 @@ final class TaskMachines {
         String waiting = all().stream().anyMatch(TaskMachine::awaitsManager)
                 ? ", and after a boot its tasks wait until one assigns them again" : "";
         return List.of(Problem.Kind.NO_MANAGER.of("no leader answers this node" + waiting));
+    }
+
+    /// Gives each machine its container, or none, from a list of all that this node has.
+    void onListed(List<Container> containers) {
+        SortedMap<String, Container> byTask = new TreeMap<>();
+        for (Container container : containers) {
+            String task = container.labels().getOrDefault(Container.TASK, "");
+            if (wake(new TaskId(task)).filter(machine -> machine.owns(container)).isPresent()) {
+                byTask.put(task, container);
+            }
+        }
+        wakeAll().forEach(machine ->
+                machine.listed(Optional.ofNullable(byTask.get(machine.id().text()))));
+    }
+
+    /// Returns the ids of the containers whose tasks have not ended.
+    List<String> liveContainers() {
+        return all().stream().filter(machine -> !machine.status().state().terminal())
+                .flatMap(machine -> machine.containerId().stream()).toList();
     }
 }

@@ -53,9 +53,12 @@ final class TaskApi {
         }
         filters.checkValues("desired-state",
                 Arrays.stream(TaskState.values()).map(Messages::lowerCase).toList());
-        return ApiResponse.list(() -> candidates(view, filters, services, nodes)
-                .filter(task -> !leftOver(view, task) && matches(view, filters, task))
-                .map(task -> json(view, task)));
+        return ApiResponse.list(() -> {
+            ListedStates desired = new ListedStates(view);
+            return candidates(view, filters, services, nodes)
+                    .filter(task -> !leftOver(view, task) && matches(view, filters, task, desired))
+                    .map(task -> json(view, task, desired));
+        });
     }
 
     /// Returns the tasks of the given services and nodes in the order of ids, by the narrowest
@@ -79,19 +82,19 @@ final class TaskApi {
         return task.state().terminal() && view.service(task.serviceId()).isEmpty();
     }
 
-    private static boolean matches(View view, Filters filters, Task task) {
+    private static boolean matches(View view, Filters filters, Task task, ListedStates desired) {
         return filters.prefixed("id", task.key())
                 && filters.prefixed("name", task.containerName())
                 && filters.labelled("label", task.serviceLabels())
                 && filters.has("runtime", "container")
-                && (filters.of("desired-state").isEmpty() || filters.has("desired-state",
-                        Messages.lowerCase(ShownTask.desiredState(view, task))))
+                && (filters.of("desired-state").isEmpty()
+                        || filters.has("desired-state", Messages.lowerCase(desired.of(task))))
                 && (filters.of("_up-to-date").isEmpty() || ShownTask.isUpToDate(view, task));
     }
 
     static Route inspect(String id) {
         return new Route.Read((view, _) ->
-                ApiResponse.json(200, json(view, Lookup.task(view, id))));
+                ApiResponse.json(200, json(view, Lookup.task(view, id), new ListedStates(view))));
     }
 
     static Optional<Problem> problem(View view, Task task) {
@@ -132,9 +135,8 @@ final class TaskApi {
     }
 
     /// Returns a task as the API shows it. The slots of jobs count from 0 for Docker's clients.
-    private static Json json(View view, Task task) {
-        Task told = task.withStatus(shownStatus(view, task))
-                .withDesired(ShownTask.desiredState(view, task));
+    private static Json json(View view, Task task, ListedStates desired) {
+        Task told = task.withStatus(shownStatus(view, task)).withDesired(desired.of(task));
         Task shown = told.jobIteration().isPresent() && told.slot() > 0
                 ? told.withSlot(told.slot() - 1) : told;
         Json.Obj json = RecordCodec.toJson(shown, JsonView.API).asObj();

@@ -183,10 +183,17 @@ final class NodeSession {
     /// change.
     Optional<Node> takeNode(Node stored) {
         untold = false;
-        Node wanted = stored.withDescription(description.orLastKnown(stored.description()))
+        Node wanted = stored.withDescription(descriptionFor(stored))
                 .withStatus(new Node.Status(state(),
                         NodeProblems.message(description, suppressed), addr));
         return wanted.equals(stored) ? Optional.empty() : Optional.of(wanted);
+    }
+
+    /// Every session begins by catching up. That is not stored for a node that has stayed up, so a
+    /// new leader or a restart of the daemon withdraws no task.
+    private Node.Description descriptionFor(Node stored) {
+        return description.orLastKnown(stored.description())
+                .withCatchingUp(description.catchingUp() && !stored.hasReportedTasks());
     }
 
     private Node.State state() {
@@ -280,7 +287,7 @@ final class NodeSession {
 
     private boolean matches(Node stored) {
         return stored.status().state() == state() && stored.status().addr().equals(addr)
-                && stored.description().equals(description.orLastKnown(stored.description()));
+                && stored.description().equals(descriptionFor(stored));
     }
 
     private boolean stored(AgentMessage.UpdateTaskStatus updateTaskStatus, View committed) {

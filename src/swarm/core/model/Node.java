@@ -40,11 +40,15 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
     /// The machine's report about itself. `problems` are those of its parts other than the engine;
     /// `causes` has them in one line, which is all that earlier releases have stored. `stopping`
     /// announces that the daemon stops in order while its containers go on.
+    ///
+    /// `catchingUp` means that the stored statuses of its tasks may be older than what it knows, or
+    /// can find out. The leader stores that only for a node that has been down.
     public record Description(String hostname, Placement.Platform platform, Resources resources,
             Engine engine, @JsonName("TLSInfo") TlsInfo tlsInfo,
             @JsonName("ShutPorts") @Internal String causes,
             @Since(3) @Internal boolean stopping, @Since(3) @Internal Optional<DataPath> dataPath,
-            @Since(4) @Internal List<Problem> problems) {
+            @Since(4) @Internal List<Problem> problems,
+            @Since(11) @Internal boolean catchingUp) {
         /// The description of a machine that has not reported yet.
         public static final Description EMPTY = new Description("",
                 new Placement.Platform("", ""), Resources.NONE,
@@ -62,7 +66,12 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
                 Engine engine, TlsInfo tlsInfo, List<Problem> problems, boolean stopping,
                 Optional<DataPath> dataPath) {
             this(hostname, platform, resources, engine, tlsInfo, Problem.causes(problems), stopping,
-                    dataPath, problems);
+                    dataPath, problems, false);
+        }
+
+        public Description withCatchingUp(boolean catchingUp) {
+            return new Description(hostname, platform, resources, engine, tlsInfo, causes, stopping,
+                    dataPath, problems, catchingUp);
         }
 
         /// Returns this report with the values of `last` for all that the node cannot know,
@@ -75,7 +84,7 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
             Engine known = new Engine(last.engine.engineVersion, last.engine.labels,
                     last.engine.plugins, engine.error, last.engine.subnets);
             return new Description(hostname, host.platform, host.resources, known, tlsInfo, causes,
-                    stopping, dataPath, problems);
+                    stopping, dataPath, problems, catchingUp);
         }
     }
 
@@ -199,6 +208,11 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
 
     public boolean down() {
         return status.state() == State.DOWN;
+    }
+
+    /// False from when the node is down until it is back and has reported all its tasks.
+    public boolean hasReportedTasks() {
+        return !down() && !description.catchingUp();
     }
 
     /// True if the node can stop its tasks and report their end.

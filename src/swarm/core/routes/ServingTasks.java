@@ -3,21 +3,17 @@ package swarm.core.routes;
 import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.model.ServiceId;
+import swarm.core.model.Serving;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.runtime.Invariant;
 
-/// The tasks that new clients are routed to, by published ports and on networks, as committed:
-/// tasks that are running and should keep running. A task is RUNNING only once it is healthy. If it
-/// becomes unhealthy, it stays RUNNING until its container has stopped, but no longer serves.
-///
-/// A task on a node that is down serves only while its service has no task on a node that is up.
-/// Often just the node's daemon is away, and a client has nothing to lose by trying.
-///
-/// Departs: Docker withdraws all tasks of a node that is down.
+/// The tasks that new clients are routed to, by published ports and on networks, as committed.
+/// [Serving] has the rule. This class counts the tasks of each service, so that a change of one
+/// task does not read the others.
 final class ServingTasks {
-    /// A task that may serve. It is `silent` if its node is down.
-    private record Candidate(ServiceId service, boolean silent) { }
+    /// A task that is not [Serving#NO].
+    private record Candidate(ServiceId service, Serving serving) { }
 
     private final TreeMap<TaskId, Candidate> candidates = new TreeMap<>();
 
@@ -32,16 +28,15 @@ final class ServingTasks {
     }
 
     boolean contains(TaskId task) {
-        return Optional.ofNullable(candidates.get(task))
-                .filter(candidate -> !candidate.silent() || !heard.containsKey(candidate.service()))
+        return Optional.ofNullable(candidates.get(task)).filter(candidate ->
+                candidate.serving().takesClients(() -> heard.containsKey(candidate.service())))
                 .isPresent();
     }
 
     /// Takes a task as committed. Returns its service if other tasks of that may have begun or
     /// ceased to serve.
     Optional<ServiceId> update(TaskId id, Optional<PlacedTask> placed) {
-        Optional<Candidate> now = placed.filter(ServingTasks::mayServe)
-                .map(task -> new Candidate(task.task().serviceId(), task.node().down()));
+        Optional<Candidate> now = placed.flatMap(ServingTasks::candidate);
         Optional<Candidate> before = Optional.ofNullable(candidates.get(id));
         if (now.equals(before)) {
             return Optional.empty();
@@ -58,14 +53,15 @@ final class ServingTasks {
         return Optional.empty();
     }
 
-    private static boolean mayServe(PlacedTask placed) {
+    private static Optional<Candidate> candidate(PlacedTask placed) {
         Task task = placed.task();
-        return task.serves() && !task.status().isUnhealthy() && hasClients(task)
-                && !placed.node().left();
+        Serving serving = Serving.of(task, placed.node());
+        return serving == Serving.NO || !hasClients(task) ? Optional.empty()
+                : Optional.of(new Candidate(task.serviceId(), serving));
     }
 
     private void count(Candidate candidate, int change) {
-        TreeMap<ServiceId, Integer> counts = candidate.silent() ? silent : heard;
+        TreeMap<ServiceId, Integer> counts = candidate.serving() == Serving.YES ? heard : silent;
         int count = counts.merge(candidate.service(), change, Integer::sum);
         Invariant.check(count >= 0 && count <= candidates.size(),
                 "each candidate counts once: {}, {} of {}", candidate, count, candidates.size());

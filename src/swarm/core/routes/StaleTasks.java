@@ -44,8 +44,8 @@ final class StaleTasks {
             }
             case Node node -> {
                 if (!(event instanceof StoreEvent.Updated(Node before, Node _))
-                        || before.down() != node.down() || before.left() != node.left()
-                        || !before.host().equals(node.host())) {
+                        || before.hasReportedTasks() != node.hasReportedTasks()
+                        || before.left() != node.left() || !before.host().equals(node.host())) {
                     nodes.add(node.id());
                 }
             }

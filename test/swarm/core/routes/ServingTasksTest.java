@@ -1,14 +1,20 @@
 package swarm.core.routes;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
+import swarm.core.api.MemoryApi;
+import swarm.core.api.QuorumStatus;
+import swarm.core.api.Route;
 import swarm.core.dispatcher.DispatcherFixture;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -25,14 +31,17 @@ import swarm.core.model.Version;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
+import swarm.json.Json;
 
-/// The tasks that node n1 leads clients to, by ports and by names, while other nodes are silent.
+/// The tasks that get the clients of node n1 by ports, names and the API, while nodes are silent.
 class ServingTasksTest extends DispatcherFixture {
     private static final List<PortConfig> PORTS = LongStream.of(80, 443).mapToObj(number ->
             new PortConfig("", "tcp", number, number, Optional.empty())).toList();
 
     private final TreeSet<String> byPort = new TreeSet<>();
     private final TreeSet<String> byName = new TreeSet<>();
+    /// The last session that n1 was granted.
+    private String session = "";
 
     @BeforeEach
     void taskRunsOnTheOtherNode() {
@@ -71,9 +80,25 @@ class ServingTasksTest extends DispatcherFixture {
             } else if (message instanceof AgentMessage.Networks networks) {
                 networks.networks().forEach(this::apply);
             }
+            if (message instanceof AgentMessage.Session granted) {
+                session = granted.session();
+            }
         }
         assertEquals(List.of(tasks), List.copyOf(byPort));
         assertEquals(List.of(tasks), List.copyOf(byName));
+        assertEquals(List.of(tasks), listed());
+    }
+
+    /// Returns the tasks that Traefik takes from `/tasks`.
+    private List<String> listed() {
+        var read = (Route.Read) MemoryApi.route("GET",
+                "/tasks?filters={\"desired-state\":[\"running\"]}", "", "");
+        byte[] body = read.query().answer(latestView, new QuorumStatus(N1, Optional.of(N1),
+                new TreeMap<>(), Optional.empty(), WALL)).body();
+        return assertInstanceOf(Json.Arr.class, assertDoesNotThrow(() -> Json.parse(body))).items()
+                .stream().map(Json::asObj)
+                .filter(task -> task.obj("Status").str("State").equals("running"))
+                .map(task -> task.str("ID")).toList();
     }
 
     private void apply(AgentMessage.NetworkUpdate update) {
@@ -112,6 +137,23 @@ class ServingTasksTest extends DispatcherFixture {
         assertServing("t3");
         markDown("n3", "its daemon was stopped");
         assertServing("t2", "t3");
+    }
+
+    @Test
+    void taskOfAReturningNodeServesOnceThatHasReportedItsTasks() {
+        markDown("n1", "heartbeat failure");
+        report("t1", TaskState.RUNNING);
+        receive(N1, new AgentMessage.Register(DESCRIPTION.withCatchingUp(true)));
+        assertServing("t2");
+        receive(N1, new AgentMessage.UpdateDescription(session, DESCRIPTION));
+        assertServing("t1", "t2");
+    }
+
+    @Test
+    void nodeThatHasStayedUpServesWhileItCatchesUp() {
+        report("t1", TaskState.RUNNING);
+        receive(N1, new AgentMessage.Register(DESCRIPTION.withCatchingUp(true)));
+        assertServing("t1", "t2");
     }
 
     @Test
