@@ -27,10 +27,20 @@ final class StatusUpdates {
             latestView.task(statusReport.task()).map(task -> updated.getOrDefault(task.id(), task))
                     .filter(task -> isNewer(node, task, statusReport))
                     .ifPresent(task -> updated.put(task.id(),
-                            task.withStatus(statusReport.status().withAppliedAt(wallClock)
-                                    .withAttempts(task.status().attempts()))));
+                            task.withStatus(merged(task.status(), statusReport.status())
+                                    .withAppliedAt(wallClock))));
         }
         return updated.values().stream().<Change>map(Change.TaskUpdate::new).toList();
+    }
+
+    /// Returns a report with the facts that only the leader has: the attempts, and an eviction.
+    private static TaskStatus merged(TaskStatus stored, TaskStatus report) {
+        TaskStatus status = report.withAttempts(stored.attempts());
+        if (!stored.isEvicted()) {
+            return status;
+        }
+        TaskState state = status.state().terminal() ? TaskState.REJECTED : status.state();
+        return status.reached(status.timestamp(), state).evicted();
     }
 
     /// Returns whether the report has new information about a task of this node.
@@ -38,7 +48,8 @@ final class StatusUpdates {
         TaskStatus status = statusReport.status();
         boolean observable = status.state().after(TaskState.ASSIGNED)
                 && status.state().before(TaskState.REMOVE);
+        boolean explains = status.explains(task.status()) && !task.status().isEvicted();
         return observable && task.nodeId().filter(node::equals).isPresent()
-                && (status.newerThan(task.status()) || status.explains(task.status()));
+                && (status.newerThan(task.status()) || explains);
     }
 }

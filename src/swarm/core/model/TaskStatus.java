@@ -25,6 +25,8 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
         @Since(4) @Internal Optional<Problem> problem, @Since(6) @Internal long attempts,
         @Since(7) @Internal List<Problem> warnings) {
 
+    private static final String EVICTED = "task rejected by constraint enforcer";
+
     /// The container of a task.
     public record ContainerStatus(@WriteEmpty @JsonName("ContainerID") String containerId,
             @WriteEmpty @JsonName("PID") long pid, @WriteEmpty long exitCode) { }
@@ -78,9 +80,14 @@ public record TaskStatus(Instant timestamp, TaskState state, String message, Str
                 Problem.Kind.INTERRUPTED.of("assigned node no longer meets constraints"));
     }
 
-    /// The same for a task that counts as ended at once.
-    public TaskStatus rejectedAsUnfit(Instant at) {
-        return withState(at, TaskState.REJECTED, "task rejected by constraint enforcer").unfit();
+    /// The same for a task that ends as REJECTED, as in Docker, and whose successor does not wait
+    /// for it. It keeps its state, and so its open connections, until its agent has stopped it.
+    public TaskStatus evicted() {
+        return withState(timestamp, state, EVICTED).unfit();
+    }
+
+    public boolean isEvicted() {
+        return message.equals(EVICTED);
     }
 
     /// Returns a copy with an error, as `service ps` shows it.

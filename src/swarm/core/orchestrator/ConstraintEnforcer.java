@@ -66,9 +66,9 @@ public final class ConstraintEnforcer implements ControlLoop {
             if (check.unread().hasNext()) {
                 view.task(check.unread().next().id()).flatMap(task -> node.isEmpty()
                         ? orphan(task, moment)
-                        : check(task, node.get(), check, view, moment)).ifPresent(ended::add);
+                        : check(task, node.get(), check, view)).ifPresent(ended::add);
             } else if (ended.isEmpty()) {
-                node.ifPresent(found -> ended.addAll(overcommitted(found, check, view, moment)));
+                node.ifPresent(found -> ended.addAll(overcommitted(found, check, view)));
                 begun = Optional.empty();
                 if (!ended.isEmpty()) {
                     break;
@@ -91,14 +91,13 @@ public final class ConstraintEnforcer implements ControlLoop {
     }
 
     /// Returns the rejection of a task that does not fit on its node, even if it is alone there.
-    private static Optional<Transaction> check(Task task, Node node, Check check, View view,
-            Moment moment) {
+    private static Optional<Transaction> check(Task task, Node node, Check check, View view) {
         if (!placed(task)) {
             return Optional.empty();
         }
         if (!GenericResource.named(
                 node.description().resources().genericResources(), task.genericResources())) {
-            return Optional.of(reject(task, view, moment));
+            return Optional.of(reject(task, view));
         }
         // A task that is only prepared may have the room of the task that it replaces.
         if (!task.spec().reservations().equals(Resources.NONE)
@@ -109,8 +108,7 @@ public final class ConstraintEnforcer implements ControlLoop {
     }
 
     /// Returns the rejections of the youngest tasks, if the tasks do not fit together.
-    private static List<Transaction> overcommitted(Node node, Check check, View view,
-            Moment moment) {
+    private static List<Transaction> overcommitted(Node node, Check check, View view) {
         List<Transaction> rejected = new ArrayList<>();
         Resources free = node.description().resources();
         check.reserving().sort(Task.BY_AGE);
@@ -119,18 +117,18 @@ public final class ConstraintEnforcer implements ControlLoop {
                 free = free.minus(task.spec().reservations());
             } else if (rejected.size() < BATCH_CHANGES) {
                 view.task(task.id()).filter(ConstraintEnforcer::placed)
-                        .ifPresent(current -> rejected.add(reject(current, view, moment)));
+                        .ifPresent(current -> rejected.add(reject(current, view)));
             }
         }
         return rejected;
     }
 
-    /// A rejected task counts as ended, and its replacement starts. So a task keeps its state if it
-    /// may still write its data, or report its result.
-    private static Transaction reject(Task task, View view, Moment moment) {
+    /// The successor of an evicted task starts at once. So a task is only marked if it may still
+    /// write its data, or report its result.
+    private static Transaction reject(Task task, View view) {
         boolean endMatters = hasData(task, view) || task.canFinish();
-        return Transaction.updateTask(task.withStatus(endMatters ? task.status().unfit()
-                : task.status().rejectedAsUnfit(moment.wallClock())));
+        return Transaction.updateTask(
+                task.withStatus(endMatters ? task.status().unfit() : task.status().evicted()));
     }
 
     private static boolean hasData(Task task, View view) {

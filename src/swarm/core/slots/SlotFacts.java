@@ -240,7 +240,8 @@ public final class SlotFacts {
 
     private Facts.Task asStopping(Task old) {
         long graceMs = Math.max(0, old.spec().container().graceNs()) / NANOS_PER_MS;
-        boolean overdue = timers.passed("stops " + old.id(), graceMs + STOP_MS);
+        boolean overdue =
+                old.status().isEvicted() || timers.passed("stops " + old.id(), graceMs + STOP_MS);
         return new Facts.Task(overdue ? Stage.OVERDUE : Stage.RUNNING, old.nodeId());
     }
 

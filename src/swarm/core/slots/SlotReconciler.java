@@ -119,8 +119,8 @@ public final class SlotReconciler {
         }
     }
 
-    /// As in Docker, a task shows that its node has ceased to meet its constraints. It then counts
-    /// as ended, so this is not for a task whose end matters.
+    /// As in Docker, a task shows that its node has ceased to meet its constraints. Its successor
+    /// does not wait for it, so this is not for a task whose end matters.
     private Task withCause(Task task, Step step) {
         if (step != Step.STOP || !task.occupiesNode() || endMatters(task)) {
             return task;
@@ -128,7 +128,7 @@ public final class SlotReconciler {
         boolean excluded = slot.view().nodeOf(task).filter(Node::schedulable)
                 .filter(node -> !slot.ownTask().spec().allows(node))
                 .filter(node -> !slot.nextTask().spec().allows(node)).isPresent();
-        return excluded ? task.withStatus(task.status().rejectedAsUnfit(moment.wallClock())) : task;
+        return excluded ? task.withStatus(task.status().evicted()) : task;
     }
 
     /// A replacement that was not needed after all leaves no history, unless its slot may have to

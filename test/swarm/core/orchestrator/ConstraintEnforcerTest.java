@@ -38,23 +38,31 @@ final class ConstraintEnforcerTest {
                 description.tlsInfo()))));
     }
 
+    private void assertEvicted(Task task) {
+        assertTrue(leader.current(task).shouldStop());
+        assertTrue(leader.current(task).status().isEvicted());
+        assertEquals(TaskState.RUNNING, leader.current(task).state());
+    }
+
     private void promote() {
         Node row = leader.view.node(node).orElseThrow();
         leader.write(new Change.Update(row.withSpec(new Node.Spec("", new TreeMap<>(),
                 Node.Role.MANAGER, row.spec().availability()))));
     }
 
-    @Test void taskThatNeedsAWorkerIsRejectedOnAManager() {
+    @Test void taskThatNeedsAWorkerIsEvictedFromAManagerAndReplacedAtOnce() {
         ServiceId web = leader.service("web", spec("node.role == worker"));
         leader.runAgents();
         Task task = leader.tasks(web).getFirst();
+        leader.node("n2");
         promote();
         Task after = leader.current(task);
-        assertEquals(TaskState.REJECTED, after.state());
+        assertEquals(TaskState.RUNNING, after.state());
         assertEquals("task rejected by constraint enforcer", after.status().message());
         assertEquals("assigned node no longer meets constraints", after.status().err());
         assertEquals(TaskState.SHUTDOWN, after.desiredState());
-        assertEquals(1, leader.desired(web).size());
+        assertEquals(List.of(TaskState.RUNNING),
+                leader.desired(web).stream().map(Task::desiredState).toList());
     }
 
     @Test void constraintsOfTheServiceCountNotThoseOfTheTask() {
@@ -74,7 +82,7 @@ final class ConstraintEnforcerTest {
         promote();
         assertEquals(before, leader.tasks(web));
         leader.setStatus(node, Node.Availability.ACTIVE);
-        assertEquals(TaskState.REJECTED, leader.current(before.getFirst()).state());
+        assertEvicted(before.getFirst());
     }
 
     @Test void pausedNodeThatShrinksKeepsItsTasks() {
@@ -86,7 +94,7 @@ final class ConstraintEnforcerTest {
         describe(4, 50 * MIB);
         assertEquals(before, leader.tasks(web));
         leader.setStatus(node, Node.Availability.ACTIVE);
-        assertEquals(TaskState.REJECTED, leader.current(before.getFirst()).state());
+        assertEvicted(before.getFirst());
     }
 
     @Test void youngestIsRejectedWhenTheNodeShrinks() {
@@ -99,9 +107,9 @@ final class ConstraintEnforcerTest {
         ServiceId small = leader.service("small", 1, LeaderFixtures.template("i", ""));
         leader.runAgents();
         describe(4, 150 * MIB);
-        assertEquals(TaskState.RUNNING, leader.tasks(old).getFirst().state());
-        assertEquals(TaskState.REJECTED, leader.tasks(young).getFirst().state());
-        assertEquals(TaskState.RUNNING, leader.tasks(small).getFirst().state());
+        assertTrue(leader.tasks(old).getFirst().serves());
+        assertEvicted(leader.tasks(young).getFirst());
+        assertTrue(leader.tasks(small).getFirst().serves());
     }
 
     @Test void workThatCompletesAsItsNodeIsExcludedIsNotRepeated() {
@@ -160,6 +168,6 @@ final class ConstraintEnforcerTest {
         leader.apply(new Change.Update(row.withSpec(new Node.Spec("", new TreeMap<>(),
                 Node.Role.MANAGER, row.spec().availability()))));
         leader.elect();
-        assertTrue(leader.tasks(web).stream().anyMatch(t -> t.state() == TaskState.REJECTED));
+        assertEvicted(leader.tasks(web).getFirst());
     }
 }
