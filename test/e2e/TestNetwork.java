@@ -135,6 +135,10 @@ public final class TestNetwork implements AutoCloseable {
         ip("link", "set", name(host), "down");
     }
 
+    public void plugIn(int host) throws IOException {
+        ip("link", "set", name(host), "up");
+    }
+
     public void switchOffFor(Duration time) throws IOException {
         ip("link", "set", BRIDGE, "down");
         Lab.pause(time);

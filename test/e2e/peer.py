@@ -10,9 +10,15 @@
     keep HOST PORT           keeps a connection to a server that returns its bytes, without any
                              timeout, and connects again after an error; prints the connection's
                              number for each answer
+    follow HOST PORT LINE SENDS
+                             connects until a server's first line is LINE, and prints its lines
+                             until the connection ends; if SENDS is "true", it keeps sending
+    greet HOST PORT COUNT    prints the first line of that many connections, or "silence"
+    stream HOST PORT         sends ten datagrams a second from one port, and prints the answers
     fill HOST COUNT          sends the first packet of that many connections, to ports from 1024 on
     capture COMMAND...       runs a command, and prints whether its bytes were seen on eth0
 """
+import contextlib
 import itertools
 import select
 import socket
@@ -121,6 +127,43 @@ def keep(host, port):
         except OSError:
             pass
         time.sleep(0.1)
+
+
+def follow(host, port, first, sends):
+    while True:
+        with contextlib.suppress(OSError), socket.create_connection((host, int(port)), 2) as one:
+            if one.recv(len(first), socket.MSG_PEEK) == first.encode():
+                connection = one.dup()
+                break
+        time.sleep(0.1)
+    connection.settimeout(0.3)
+    while True:
+        if sends == "true":
+            connection.send(b"?")
+        with contextlib.suppress(TimeoutError):
+            lines = connection.recv(4096)
+            if not lines:
+                return
+            print(lines.decode(), end="", flush=True)
+
+
+def greet(host, port, count):
+    for _ in range(int(count)):
+        try:
+            with socket.create_connection((host, int(port)), 2) as connection:
+                print(connection.makefile().readline().strip())
+        except ConnectionError:
+            pass
+        except OSError:
+            print("silence")
+
+
+def stream(host, port):
+    client = socket.socket(type=socket.SOCK_DGRAM)
+    while True:
+        client.sendto(b"?", (host, int(port)))
+        while select.select([client], [], [], 0.1)[0]:
+            print(client.recv(64).decode(), flush=True)
 
 
 def fill(host, count):

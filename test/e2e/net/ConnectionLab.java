@@ -42,7 +42,7 @@ final class ConnectionLab implements AutoCloseable {
             cluster.net().sh(WORKER,
                     "iptables -w -t raw -I PREROUTING -p udp --dport 4789 -j DROP");
         }
-        traffic.docker("network create -d overlay back").ok();
+        traffic.docker("network create -d overlay --attachable back").ok();
         traffic.create("app", MANAGER, "--network back");
         traffic.awaitTasks(1);
         setAvailability(MANAGER, "pause");

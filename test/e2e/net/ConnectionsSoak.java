@@ -10,6 +10,8 @@ import e2e.Lab;
 import e2e.TestNetwork;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// Connections last as long as their task, on each way to it, and no longer.
@@ -60,7 +62,7 @@ class ConnectionsSoak {
         lab.awaitWorker("down");
         lab.causeSweep();
         Lab.pause(Duration.ofSeconds(3));
-        CommandResult.run("ip", "link", "set", lab.cluster.net().name(WORKER), "up").ok();
+        lab.cluster.net().plugIn(WORKER);
         lab.assertConnected("after the cable of a pinned task was pulled");
         lab.awaitWorker("ready");
     }
@@ -88,6 +90,51 @@ class ConnectionsSoak {
         lab.causeSweep();
         lab.assertConnected("in the grace period of the last task");
         lab.setAvailability(WORKER, "active");
+    }
+
+    @Test void clientsLeaveARemovedServiceWhoseHostIsLost() throws IOException {
+        try (ConnectionLab lab = new ConnectionLab(ConnectionLab.Way.TUNNEL)) {
+            lab.prepare();
+            lab.cluster.node(MANAGER).swarm("service", "create", "-d", "--no-resolve-image",
+                    "--name=db", "--network=back", "-p8081:81", "busybox:lab", "nc", "-ll", "-p81",
+                    "-e", "sh", "-c", "while echo up; do sleep 0.3; done").ok();
+            lab.awaitRunning("db", WORKER);
+            String follow = "exec " + TrafficLab.PEER + "follow ";
+            lab.start("vip", lab.inApp(), follow + lab.virtualIp("db") + " 81 up true");
+            lab.start("port", lab.traffic.client,
+                    follow + lab.cluster.net().address(MANAGER) + " 8081 up true");
+            lab.awaitAnswers();
+            lab.cluster.net().unplug(WORKER);
+            lab.awaitWorker("down");
+            lab.swarm("service rm db");
+            for (KeptClient client : lab.clients) {
+                client.awaitEnd();
+            }
+        }
+    }
+
+    /// With the policy ACCEPT, each datagram renews its entry although the container is gone.
+    @Test void steadyUdpStreamReachesTheSuccessorOfACrashedTask() throws IOException {
+        try (ConnectionLab lab = new ConnectionLab(ConnectionLab.Way.TUNNEL)) {
+            lab.prepare();
+            lab.cluster.net().sh(WORKER, "iptables -w -P FORWARD ACCEPT");
+            lab.createDb("-p 514:514/udp");
+            String stream = "exec " + TrafficLab.PEER + "stream ";
+            lab.start("vip", lab.inApp(), stream + lab.virtualIp("db") + " 514");
+            for (int host : List.of(MANAGER, WORKER)) {
+                lab.start("port-" + host, lab.traffic.client,
+                        stream + lab.cluster.net().address(host) + " 514");
+            }
+            for (int task = 0; task < 3; task++) {
+                lab.awaitRunning("db", WORKER);
+                Set<String> running = lab.running("db").keySet();
+                Process server = lab.traffic.start(lab.traffic.in(WORKER, "db"), "serve 514");
+                lab.awaitAnswers();
+                server.destroyForcibly();
+                lab.killContainers();
+                Lab.await("it has ended", () -> !lab.running("db").keySet().equals(running));
+            }
+        }
     }
 
     @Test void largeTableCostsNoRequestAndNoMemory() throws IOException {

@@ -27,7 +27,8 @@ class ConntrackSlow {
     /// Three addresses are translated, and nothing is answered.
     private static final String RULES = """
             iptables -A INPUT -j DROP
-            iptables -t nat -A OUTPUT -d 127.0.0.2 -j CONNMARK --set-mark 7
+            iptables -t raw -A OUTPUT -d 127.0.0.4 -j CT --zone-orig 9
+            iptables -t nat -A OUTPUT -d 127.0.0.2,127.0.0.4 -j CONNMARK --set-mark 7
             iptables -t nat -A OUTPUT -d 127.0.0.2 -p tcp -j DNAT --to-destination 127.0.0.200
             iptables -t nat -A OUTPUT -d 127.0.0.3 -p tcp -j DNAT --to-destination 127.0.0.201:80
             iptables -t nat -A OUTPUT -d 127.0.0.4 -p udp -j DNAT --to-destination 127.0.0.200
@@ -39,7 +40,7 @@ class ConntrackSlow {
             + "--enable-native-access=ALL-UNNAMED -cp " + System.getProperty("java.class.path")
             + " " + ConntrackSlow.class.getName();
 
-    @Test void onlyTheChosenTranslationsOfTcpAreDeleted() throws IOException {
+    @Test void onlyTheChosenTranslationsAreDeleted() throws IOException {
         try (TestNetwork net = TestNetwork.of(1)) {
             net.sh(0, RULES);
             for (String words : List.of("127.0.0.2 " + ENTRIES, "127.0.0.3 1", "127.0.0.200 1")) {
@@ -47,9 +48,27 @@ class ConntrackSlow {
             }
             net.sh(0, "bash -c 'echo >/dev/udp/127.0.0.4/80'");
             assertEquals("" + (ENTRIES + 3), net.sh(0, COUNT));
-            assertEquals(new Translation(0x7f000003, 1_024, 0x7f0000c9, 80, 0).toString(),
-                    net.sh(0, MAIN + " delete"));
-            assertEquals("3", net.sh(0, COUNT));
+            Translation kept = new Translation("tcp", 0x7f000003, 1_024, 0x7f0000c9, 80, 0);
+            assertEquals(new Conntrack.Entry(kept, false).toString(), net.sh(0, MAIN + " delete"));
+            assertEquals("2", net.sh(0, COUNT));
+        }
+    }
+
+    @Test void connectionIsQuietUntilItsClientSendsInVain() throws IOException {
+        try (TestNetwork net = TestNetwork.of(1)) {
+            net.sh(0, "iptables -t nat -A OUTPUT -d 127.0.0.3 -j DNAT --to-destination 127.0.0.9");
+            String script = """
+                    /usr/bin/python3 -S - <<'END'
+                    import os, socket
+                    server = socket.create_server(("", 80))
+                    client = socket.create_connection(("127.0.0.3", 80))
+                    os.system("iptables -A INPUT -j DROP; MAIN delete")
+                    client.send(b"?")
+                    os.system("MAIN delete")
+                    END""";
+            assertEquals(List.of("quiet=true]", "quiet=false]"),
+                    net.sh(0, script.replace("MAIN", MAIN)).lines()
+                            .map(entry -> entry.replaceFirst(".* ", "")).toList());
         }
     }
 
@@ -67,8 +86,9 @@ class ConntrackSlow {
     public static void main(String[] args) throws IOException {
         if (args[0].equals("delete")) {
             Conntrack.deleteIf(entry -> {
-                System.out.print(entry.mark() == 7 ? "" : entry + "\n");
-                return entry.mark() == 7;
+                boolean marked = entry.translation().mark() == 7;
+                System.out.print(marked ? "" : entry + "\n");
+                return marked;
             });
             return;
         }
@@ -76,7 +96,8 @@ class ConntrackSlow {
         try (Mesh mesh = new Mesh("127.0.0.1", _ -> { }, _ -> { });
                 ConnectionCleaner cleaner = new ConnectionCleaner(mesh, true, problems::add)) {
             cleaner.onApplied(Optional.of(new LiveTasks(new NodeId("n1"),
-                    KnownRoutes.NONE.with(new SiteRoutes(300).all()), SharedMap.empty())));
+                    KnownRoutes.NONE.with(new SiteRoutes(300).all()), SharedMap.empty(),
+                    List.of())));
             Lab.await("a problem is reported", () -> !problems.isEmpty());
         }
         System.out.println(problems.getFirst().kind() + ": " + problems.getFirst().cause());

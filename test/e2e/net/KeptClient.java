@@ -35,6 +35,11 @@ record KeptClient(Process process, Path log) implements AutoCloseable {
         }
     }
 
+    /// Waits until a client that does not connect again has got an error, or the end of its data.
+    void awaitEnd() throws IOException {
+        Lab.await("the connection of " + log.getFileName() + " ends", () -> !process.isAlive());
+    }
+
     @Override public void close() {
         List<ProcessHandle> children = process.descendants().toList();
         process.destroyForcibly();

@@ -13,8 +13,8 @@ import swarm.core.model.Peer;
 import swarm.core.model.PortConfig;
 import swarm.core.model.TaskId;
 
-/// Decides which TCP connections go to a task that is gone. A task is gone if its container has
-/// ended, or if its node is both down and silent while another task serves in its place. A
+/// Decides which connections go to a task that is gone. A task is gone if its container has ended,
+/// or if its node is both down and silent while its clients have another task or no service. A
 /// connection that the swarm's rules have not translated is always kept.
 ///
 /// If the next task of a service has the same address and port, connections are kept too: their
@@ -27,9 +27,9 @@ public final class ConnectionJudge {
     private static final Verdict GONE = new Gone();
 
     private final LiveTasks live;
-    private final Set<Long> servedPorts;
-    /// The tasks by each TCP port that they have on their nodes.
-    private final TreeMap<Long, List<Backend>> byNodePort = new TreeMap<>();
+    private final Set<String> servedPorts;
+    /// The tasks by each port that they have on their nodes, such as `40001/tcp`.
+    private final TreeMap<String, List<Backend>> byNodePort = new TreeMap<>();
     /// The ports of this node's tasks that the leader knows, but whose containers the agent does
     /// not. They are not inspected yet, or the leader is about to learn of their end.
     private final List<PortConfig> unseen = new ArrayList<>();
@@ -55,13 +55,12 @@ public final class ConnectionJudge {
     }
 
     private void add(Backend task) {
-        List<PortConfig> ports = LiveTasks.tcp(task.published()).toList();
-        for (PortConfig port : ports) {
-            byNodePort.computeIfAbsent(port.targetPort(), _ -> new ArrayList<>()).add(task);
+        for (PortConfig port : task.published()) {
+            byNodePort.computeIfAbsent(port.targetKey(), _ -> new ArrayList<>()).add(task);
         }
         boolean isHere = task.node().equals(Optional.of(live.node()));
         if (isHere && containers().noneMatch(seen -> seen.task().equals(task.task()))) {
-            unseen.addAll(ports);
+            unseen.addAll(task.published());
         }
     }
 
@@ -89,7 +88,7 @@ public final class ConnectionJudge {
     /// Returns the verdict on a connection of the proxy, from a published port to a task that it
     /// has dialled at an address and port.
     public Verdict decide(long published, TaskId task, String address, int port) {
-        return behindPort(published, live.backend(task), address, port);
+        return behindPort(published + "/tcp", live.backend(task), address, port);
     }
 
     private Verdict toVirtualIp(NetworkTable table, Translation entry) {
@@ -105,7 +104,8 @@ public final class ConnectionJudge {
         if (task.isEmpty()) {
             return GONE;
         }
-        if (!live.isSuspect(task.get().node()) || !live.isServed(table, virtualIp)) {
+        boolean awaited = !task.get().virtualIp().isEmpty() && !live.isServed(table, virtualIp);
+        if (awaited || !live.isSuspect(task.get().node())) {
             return KEEP;
         }
         Peer peer = live.peer(task.get().node()).orElseThrow();
@@ -116,19 +116,21 @@ public final class ConnectionJudge {
 
     private Verdict toOtherNode(Translation entry) {
         String address = entry.targetAddress();
-        Optional<Backend> task = byNodePort.getOrDefault((long) entry.targetPort(), List.of())
+        Optional<Backend> task = byNodePort.getOrDefault(entry.targetKey(), List.of())
                 .stream().filter(its -> isAt(its, address)).findFirst();
-        return behindPort(entry.port(), task, address, entry.targetPort());
+        return behindPort(entry.portKey(), task, address, entry.targetPort());
     }
 
     /// The managers also drop tasks of a node that is down, whose containers may still run.
-    private Verdict behindPort(long published, Optional<Backend> task, String address, int port) {
+    private Verdict behindPort(String published, Optional<Backend> task, String address, int port) {
         Optional<Peer> host = task.isPresent() ? task.get().node().flatMap(live::peer)
                 : peerAt(address);
         if (host.isEmpty() || !live.isDown(host.get().node())) {
             return task.isPresent() ? KEEP : GONE;
         }
-        boolean awaited = task.isPresent() && !servedPorts.contains(published);
+        boolean awaited = !servedPorts.contains(published) && task.stream()
+                .flatMap(its -> its.published().stream())
+                .anyMatch(its -> its.publishedKey().equals(published));
         if (awaited || !live.isSuspect(host.get().node())) {
             return KEEP;
         }
@@ -153,21 +155,25 @@ public final class ConnectionJudge {
     }
 
     /// A connection to docker-proxy does not count. It ends at a socket of this host, which may
-    /// still be sending the task's last reply.
-    private static boolean isToLocalTask(Translation entry) {
+    /// still be sending the task's last reply. UDP ports of mode host are reached that way too.
+    private boolean isToLocalTask(Translation entry) {
         if (entry.mark() == Translation.INSIDE) {
-            return !PortNumbers.isEphemeral(entry.targetPort());
+            boolean ofModeHost = entry.isUdp() && live.hostUdp().contains((long) entry.port());
+            return !ofModeHost && !PortNumbers.isEphemeral(entry.targetPort());
         }
         return entry.mark() == Translation.LOCAL || Peer.PAIRS.hasHost(entry.destinationAddress());
     }
 
+    /// UDP does not wait for the leader: a new entry costs its client nothing, while the old one
+    /// would lead to the next container with that address.
     private Verdict toLocalTask(Translation entry) {
         String address = entry.targetAddress();
         boolean runs = containers().filter(task -> task.addresses().container().equals(address))
-                .flatMap(task -> LiveTasks.tcp(task.ports()))
-                .anyMatch(port -> port.targetPort() == entry.targetPort());
-        boolean mayRun = unseen.stream().anyMatch(
-                port -> port.publishedPort() == entry.port() || port.targetPort() == entry.port());
+                .flatMap(task -> task.ports().stream())
+                .anyMatch(port -> port.targetKey().equals(entry.targetKey()));
+        String dialled = entry.portKey();
+        boolean mayRun = !entry.isUdp() && unseen.stream().anyMatch(
+                port -> port.publishedKey().equals(dialled) || port.targetKey().equals(dialled));
         return runs || mayRun ? KEEP : GONE;
     }
 

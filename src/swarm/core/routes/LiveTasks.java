@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import swarm.core.model.Backend;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
-import swarm.core.model.PortConfig;
 import swarm.core.model.TaskId;
 import swarm.core.store.SharedMap;
 
@@ -16,7 +15,9 @@ import swarm.core.store.SharedMap;
 /// [ConnectionJudge] decides with it which connections are ended.
 ///
 /// @param withdrawn the running tasks with ports that get no new clients
-public record LiveTasks(NodeId node, KnownRoutes known, SharedMap<TaskId, Backend> withdrawn) {
+/// @param hostUdp   the UDP ports of mode host that this node's tasks have
+public record LiveTasks(NodeId node, KnownRoutes known, SharedMap<TaskId, Backend> withdrawn,
+        List<Long> hostUdp) {
     /// Whether this node's kernel forwards connections to any task.
     public boolean usesKernel() {
         boolean hasPorts = known.forwarding() || !known.local().isEmpty();
@@ -46,14 +47,15 @@ public record LiveTasks(NodeId node, KnownRoutes known, SharedMap<TaskId, Backen
         return isDown(id) && !known.answered().contains(id);
     }
 
-    public List<NodeId> suspects() {
-        return known.peers().values().stream().filter(Peer::down).map(Peer::node)
-                .filter(this::isSuspect).toList();
+    /// Whether these tables may end connections that earlier ones have kept. While a node is a
+    /// suspect, any task that begins to serve may do that.
+    public boolean needSweepAfter(LiveTasks before) {
+        return anyEndedSince(before) || known.peers().keySet().stream().anyMatch(this::isSuspect);
     }
 
-    /// Whether a task with a port or a virtual address has ended since an earlier version. The cost
+    /// Whether a task with a port or an address has ended since an earlier version. The cost
     /// follows the changes.
-    public boolean anyEndedSince(LiveTasks before) {
+    private boolean anyEndedSince(LiveTasks before) {
         boolean behindPort = Stream.concat(known.backends().since(before.known.backends()).stream(),
                 withdrawn.since(before.withdrawn).stream())
                 .anyMatch(change -> backend(change.key()).isEmpty());
@@ -68,8 +70,7 @@ public record LiveTasks(NodeId node, KnownRoutes known, SharedMap<TaskId, Backen
             return false;
         }
         return network.now().get().endpoints().since(network.before().get().endpoints()).stream()
-                .filter(task -> task.now().isEmpty())
-                .anyMatch(task -> !task.before().orElseThrow().virtualIp().isEmpty());
+                .anyMatch(task -> task.now().isEmpty() && !task.before().orElseThrow().attached());
     }
 
     /// Whether a task on a node that is up serves a virtual address.
@@ -77,41 +78,14 @@ public record LiveTasks(NodeId node, KnownRoutes known, SharedMap<TaskId, Backen
         return table.virtualIps().find(virtualIp).stream().anyMatch(task -> !isDown(task.node()));
     }
 
-    /// Returns the published TCP ports that a task on a node that is up serves.
-    Set<Long> servedPorts() {
-        Set<Long> served = new TreeSet<>();
+    /// Returns the published ports, such as `80/tcp`, that a task on a node that is up serves.
+    Set<String> servedPorts() {
+        Set<String> served = new TreeSet<>();
         for (Backend task : known.backends().values()) {
             if (task.node().filter(this::isDown).isEmpty()) {
-                tcp(task.published()).forEach(port -> served.add(port.publishedPort()));
+                task.published().forEach(port -> served.add(port.publishedKey()));
             }
         }
         return served;
-    }
-
-    static Stream<PortConfig> tcp(List<PortConfig> ports) {
-        return ports.stream().filter(port -> port.protocolOrTcp().equals("tcp"));
-    }
-
-    /// Returns a key for each suspect node, and for each virtual address or port at which one of
-    /// its tasks has been replaced. A new key means that more connections may have to be ended.
-    public Set<String> suspicions() {
-        Set<String> keys = new TreeSet<>();
-        suspects().forEach(id -> keys.add(id.text()));
-        if (keys.isEmpty()) {
-            return keys;
-        }
-        for (NetworkTable table : known.networks().values()) {
-            table.places().select(task -> isSuspect(task.node())).stream()
-                    .filter(task -> !task.running() && isServed(table, task.virtualIp()))
-                    .forEach(task -> keys.add(task.task() + " " + task.virtualIp()));
-        }
-        List<Backend> stranded = withdrawn.values().stream()
-                .filter(task -> task.node().filter(this::isSuspect).isPresent()).toList();
-        Set<Long> served = stranded.isEmpty() ? new TreeSet<>() : servedPorts();
-        for (Backend task : stranded) {
-            tcp(task.published()).map(PortConfig::publishedPort).filter(served::contains)
-                    .forEach(port -> keys.add(task.task() + " " + port));
-        }
-        return keys;
     }
 }

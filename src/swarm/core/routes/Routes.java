@@ -272,7 +272,7 @@ public final class Routes {
     private RouteOutput setRoutes(RouteTables tables) {
         KnownRoutes observed = known.withObserved(List.copyOf(local.values()), paths.answered());
         Optional<LiveTasks> live = restored ? Optional.empty()
-                : withdrawn.map(tasks -> new LiveTasks(node, observed, tasks));
+                : withdrawn.map(tasks -> new LiveTasks(node, observed, tasks, hostUdpPorts()));
         return new RouteOutput.SetRoutes(tables, observed, live);
     }
 
@@ -362,11 +362,14 @@ public final class Routes {
         List<RouteTables.Port> forwarded = known.forwarding() ? ports.forKernel() : List.of();
         Optional<RouteTables.Forwarding> forwarding = tunnelUntil > 0
                 ? Optional.of(new RouteTables.Forwarding(forwarded, tasks, closed,
-                        hostUdp.values().stream().flatMap(List::stream).toList(), probes(),
-                        paths.lost(), paths.unreachable()))
+                        hostUdpPorts(), probes(), paths.lost(), paths.unreachable()))
                 : Optional.empty();
         return new RouteTables(node, known.port(), isOwner(), known.peers(), forwarding,
                 List.copyOf(known.networks().values()));
+    }
+
+    private List<Long> hostUdpPorts() {
+        return hostUdp.values().stream().flatMap(List::stream).toList();
     }
 
     /// Only the leader withdraws a task, and it may not have heard that the task has ended.

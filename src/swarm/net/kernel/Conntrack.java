@@ -22,6 +22,7 @@ public final class Conntrack {
     private static final short TUPLE_ORIG = 1;
     private static final short TUPLE_REPLY = 2;
     private static final short STATUS = 3;
+    private static final short PROTOINFO = 4;
     private static final short MARK = 8;
     private static final short ID = 12;
     private static final short STATUS_MASK = 26;
@@ -33,13 +34,19 @@ public final class Conntrack {
     private static final short PROTO_NUM = 1;
     private static final short SRC_PORT = 2;
     private static final short DST_PORT = 3;
+    /// The attribute of TCP in `PROTOINFO`, and its flags for the client: a byte, and then a mask.
+    private static final short PROTOINFO_TCP = 1;
+    private static final short FLAGS_ORIGINAL = 4;
+    private static final int DATA_UNACKNOWLEDGED = 0x10 << Byte.SIZE;
 
     private static final int ATTRIBUTE_HEADER_BYTES = 4;
     /// The bits of an attribute's type that are not flags.
     private static final int TYPE_MASK = 0x3fff;
     private static final int MISSING = -1;
+    private static final byte IPS_SEEN_REPLY = 0x02;
     private static final byte IPS_DST_NAT = 0x20;
     private static final int TCP = 6;
+    private static final int UDP = 17;
     private static final int ENOENT = 2;
     /// Holds a tuple and an id.
     private static final int REQUEST_BYTES = 256;
@@ -47,18 +54,22 @@ public final class Conntrack {
     private final ByteBuffer request =
             ByteBuffer.allocate(REQUEST_BYTES).order(ByteOrder.nativeOrder());
 
+    /// An entry is `quiet` if it is of TCP, and all that the client has sent is acknowledged.
+    public record Entry(Translation translation, boolean quiet) { }
+
     private Conntrack() { }
 
-    /// Deletes the entries of TCP over IPv4 whose destination was translated, if they are `stale`.
-    /// An entry is tested after it was read.
+    /// Deletes the entries of TCP and UDP over IPv4 whose destination was translated, if they are
+    /// `stale`. An entry is tested after it was read.
     ///
     /// @throws IOException if the kernel refuses
-    public static void deleteIf(Predicate<Translation> stale) throws IOException {
+    public static void deleteIf(Predicate<Entry> stale) throws IOException {
         Conntrack table = new Conntrack();
         try (NetlinkSocket reader = new NetlinkSocket();
                 NetlinkSocket writer = new NetlinkSocket()) {
             check(reader.dump(CT_GET, table.filter(), entry -> {
-                if (isTranslatedTcp(entry) && stale.test(translation(entry))) {
+                if (isTranslated(entry)
+                        && stale.test(new Entry(translation(entry), isQuiet(entry)))) {
                     table.delete(entry, writer);
                 }
             }));
@@ -77,7 +88,8 @@ public final class Conntrack {
         return request.flip();
     }
 
-    /// The id protects a later connection with the same addresses and ports.
+    /// The id protects a later connection with the same addresses and ports. The tuple has the
+    /// entry's zone.
     private void delete(ByteBuffer entry, NetlinkSocket writer) throws IOException {
         request.clear().put(IPV4);
         copy(entry, find(entry, TUPLE_ORIG));
@@ -100,21 +112,35 @@ public final class Conntrack {
         }
     }
 
-    private static boolean isTranslatedTcp(ByteBuffer entry) {
-        return (number(entry, find(entry, STATUS)) & IPS_DST_NAT) != 0
-                && field(entry, TUPLE_ORIG, PROTO, PROTO_NUM) == TCP;
+    private static boolean isTranslated(ByteBuffer entry) {
+        return hasStatus(entry, IPS_DST_NAT) && (protocol(entry) == TCP || protocol(entry) == UDP);
+    }
+
+    private static boolean isQuiet(ByteBuffer entry) {
+        long flags = field(entry, PROTOINFO, PROTOINFO_TCP, FLAGS_ORIGINAL);
+        return protocol(entry) == TCP && hasStatus(entry, IPS_SEEN_REPLY)
+                && (flags & DATA_UNACKNOWLEDGED) == 0;
+    }
+
+    private static boolean hasStatus(ByteBuffer entry, byte bit) {
+        return (number(entry, find(entry, STATUS)) & bit) != 0;
+    }
+
+    private static long protocol(ByteBuffer entry) {
+        return field(entry, TUPLE_ORIG, PROTO, PROTO_NUM);
     }
 
     private static Translation translation(ByteBuffer entry) {
-        return new Translation(field(entry, TUPLE_ORIG, IP, IP_DST),
+        return new Translation(protocol(entry) == TCP ? "tcp" : "udp",
+                field(entry, TUPLE_ORIG, IP, IP_DST),
                 (int) field(entry, TUPLE_ORIG, PROTO, DST_PORT),
                 field(entry, TUPLE_REPLY, IP, IP_SRC),
                 (int) field(entry, TUPLE_REPLY, PROTO, SRC_PORT),
                 (int) number(entry, find(entry, MARK)));
     }
 
-    private static long field(ByteBuffer entry, short tuple, short part, short type) {
-        return number(entry, findIn(entry, findIn(entry, find(entry, tuple), part), type));
+    private static long field(ByteBuffer entry, short outer, short part, short type) {
+        return number(entry, findIn(entry, findIn(entry, find(entry, outer), part), type));
     }
 
     /// Returns the value of the attribute at an offset; 0 if it is [#MISSING].

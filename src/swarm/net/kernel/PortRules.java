@@ -346,9 +346,7 @@ final class PortRules {
         } else {
             chain.add(protocol + IS_INSIDE + " -j REDIRECT --to-ports " + port.publishedPort());
         }
-        if (port.protocolOrTcp().equals("tcp")) {
-            chain.add("-m connmark --mark 0 -j CONNMARK --set-mark " + LOCAL);
-        }
+        chain.add("-m connmark --mark 0 -j CONNMARK --set-mark " + LOCAL);
         chain.add(protocol + "-j DNAT --to-destination " + task.container() + ":"
                 + port.targetPort());
         return name;

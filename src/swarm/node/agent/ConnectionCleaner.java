@@ -1,7 +1,6 @@
 package swarm.node.agent;
 
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import swarm.core.model.Problem;
 import swarm.core.routes.LiveTasks;
@@ -10,15 +9,16 @@ import swarm.runtime.Deadline;
 import swarm.runtime.Time;
 
 /// The thread that ends connections to tasks that are gone, and decides when a [ConnectionSweep] is
-/// due: for the first tables, and after a task has ended or was replaced on a suspect node.
+/// due: for the first tables, after a task has ended, for all new tables while a node is a suspect,
+/// and again while the last sweep has left connections to such a node. At rest there is none.
 ///
 /// A sweep follows the tables that are applied, because older rules would send the clients to the
 /// same task again. It judges by the newest tables, which have every task that has a rule.
 public final class ConnectionCleaner implements AutoCloseable {
     /// The least time between two sweeps. The kernel walks its whole table for each.
     private static final long PAUSE_MS = 1_000;
-    /// The time until the next sweep if the kernel has refused, or a suspect host has answered.
-    private static final long RETRY_MS = 15_000;
+    /// The time until the next sweep if the kernel has refused, or connections were spared.
+    private static final long RETRY_MS = 3_000;
 
     private final Mesh mesh;
     private final boolean hasKernel;
@@ -27,18 +27,15 @@ public final class ConnectionCleaner implements AutoCloseable {
     /// Empty while the agent does not know which tasks run.
     private volatile Optional<LiveTasks> newest = Optional.empty();
 
-    /// The tables that the kernel has; empty as `newest` is. Guarded by this, as the next three.
+    /// The tables that the kernel has; empty as `newest` is. Guarded by this, as the next two.
     private Optional<LiveTasks> applied = Optional.empty();
-    /// True if a task has ended since the last sweep began.
-    private boolean ended;
-    /// True if the suspicions may have changed since they were last compared.
-    private boolean suspicious;
+    /// True if the tables have called for a sweep since the last one began.
+    private boolean due;
     /// Never unset.
     private boolean closed;
 
-    /// The last result of [LiveTasks#suspicions]. Used by the thread, as the next two.
-    private Set<String> suspicions = Set.of();
     /// When to repeat the last sweep, in monotonic ms; never if it has left nothing to do.
+    /// Used by the thread, as `failure`.
     private long retryAt = Deadline.NEVER;
     /// Why the last sweep has failed; empty if it has not.
     private String failure = "";
@@ -59,11 +56,10 @@ public final class ConnectionCleaner implements AutoCloseable {
     /// Takes the tables that the kernel has got. It does not wait for the sweep.
     public synchronized void onApplied(Optional<LiveTasks> tasks) {
         if (tasks.isPresent() && tasks.get() != applied.orElse(null)) {
-            ended |= applied.map(tasks.get()::anyEndedSince).orElse(true);
-            suspicious |= hasSuspects(tasks) || hasSuspects(applied);
+            due |= applied.map(tasks.get()::needSweepAfter).orElse(true);
         }
         applied = tasks;
-        if (!closed && (ended || suspicious)) {
+        if (!closed && due) {
             if (thread.getState() == Thread.State.NEW) {
                 thread.start();
             }
@@ -71,31 +67,23 @@ public final class ConnectionCleaner implements AutoCloseable {
         }
     }
 
-    private static boolean hasSuspects(Optional<LiveTasks> tasks) {
-        return tasks.isPresent() && !tasks.get().suspects().isEmpty();
-    }
-
-    private record Work(Optional<LiveTasks> tasks, boolean due) { }
-
     private void run() {
-        for (Optional<Work> work = next(0); work.isPresent(); work = next(PAUSE_MS)) {
-            Set<String> before = suspicions;
-            suspicions = work.get().tasks().map(LiveTasks::suspicions).orElse(Set.of());
-            if (work.get().due() || !before.containsAll(suspicions)) {
-                retryAt = Deadline.NEVER;
-                work.get().tasks().ifPresent(this::sweep);
-            }
+        for (long pauseMs = 0; awaitDue(pauseMs); pauseMs = PAUSE_MS) {
+            retryAt = Deadline.NEVER;
+            takeApplied().ifPresent(this::sweep);
         }
     }
 
-    /// Pauses, and then waits for a change or for the time to try again; empty after `close`.
-    private synchronized Optional<Work> next(long pauseMs) {
+    /// Pauses, and then waits for a change or for the time to try again; false after `close`.
+    private synchronized boolean awaitDue(long pauseMs) {
         Time.await(this, Time.now() + pauseMs, () -> closed);
-        Time.await(this, retryAt, () -> closed || ended || suspicious);
-        Work work = new Work(applied, ended || Time.now() >= retryAt);
-        ended = false;
-        suspicious = false;
-        return closed ? Optional.empty() : Optional.of(work);
+        Time.await(this, retryAt, () -> closed || due);
+        return !closed;
+    }
+
+    private synchronized Optional<LiveTasks> takeApplied() {
+        due = false;
+        return applied;
     }
 
     private void sweep(LiveTasks tasks) {

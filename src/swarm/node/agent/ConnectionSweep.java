@@ -19,6 +19,10 @@ import swarm.net.proxy.Target;
 /// Without its entry in the kernel, a client's next packet reaches a live task or is refused, and
 /// either resets the connection.
 ///
+/// A quiet connection to a lost host keeps its entry. Its client would get no error, and the task
+/// could not reach it when the host returns. The proxy resets such a client instead, because it
+/// would itself answer that client's keepalives.
+///
 /// The first pass collects the hosts that need a probe. If some are silent, a second pass ends
 /// their connections. Used once, by one thread.
 final class ConnectionSweep {
@@ -35,8 +39,11 @@ final class ConnectionSweep {
     private Optional<ConnectionJudge> judge = Optional.empty();
     /// Why the kernel's entries were not deleted; empty if they were.
     private String failure = "";
+    /// True once a quiet connection to a suspect host was kept.
+    private boolean anyQuiet;
 
-    /// `anySpared` is true if connections were kept only because a suspect host has answered.
+    /// `anySpared` is true if connections to a suspect host remain, which a later sweep may end:
+    /// they were quiet, or the host has answered.
     record Result(boolean anySpared, String failure) { }
 
     ConnectionSweep(Mesh mesh, boolean inKernel, Supplier<Optional<LiveTasks>> newest) {
@@ -53,7 +60,7 @@ final class ConnectionSweep {
         if (!silent.isEmpty()) {
             pass();
         }
-        return new Result(!silent.containsAll(doubts), failure);
+        return new Result(anyQuiet || !silent.containsAll(doubts), failure);
     }
 
     private void pass() {
@@ -73,11 +80,20 @@ final class ConnectionSweep {
                 target.address().getHostString(), target.address().getPort()));
     }
 
-    private boolean isStale(Translation entry) {
+    private boolean isStale(Conntrack.Entry entry) {
         if (cache.size() == CACHED_MAX) {
             cache.clear();
         }
-        return refreshJudge() && ends(cache.computeIfAbsent(entry, judge.orElseThrow()::decide));
+        if (!refreshJudge()) {
+            return false;
+        }
+        ConnectionJudge.Verdict verdict =
+                cache.computeIfAbsent(entry.translation(), judge.orElseThrow()::decide);
+        if (entry.quiet() && verdict instanceof ConnectionJudge.GoneIfSilent) {
+            anyQuiet = true;
+            return false;
+        }
+        return ends(verdict);
     }
 
     /// Follows the newest tables, since a task may start during the sweep. Returns false if there

@@ -33,8 +33,11 @@ class ConnectionJudgeTest {
     private static final Network NETWORK = TestObjects.network("front", 1, false);
     private static final String VIRTUAL = "10.0.1.2";
     private static final NodeId SELF = new NodeId("n1");
-    private static final Translation BY_ADDRESS = entry(VIRTUAL, 80, "10.0.1.12", 80, 0);
 
+    private String protocol = "tcp";
+    /// The service's port; 0 once the service is removed.
+    private int published = 8_080;
+    private List<Long> hostUdp = List.of();
     /// The tasks, by their numbers.
     private List<Integer> serving = List.of(2);
     private List<Integer> withdrawn = List.of();
@@ -44,14 +47,18 @@ class ConnectionJudgeTest {
     private List<RouteTables.LocalTask> containers = List.of();
     private List<NetworkEndpoint> others = List.of();
 
-    private static Translation entry(String to, int port, String target, int at, int mark) {
+    private Translation entry(String to, int port, String target, int at, int mark) {
         Subnet all = new Subnet(0, 8);
-        return new Translation(all.offset(to), port, all.offset(target), at, mark);
+        return new Translation(protocol, all.offset(to), port, all.offset(target), at, mark);
     }
 
-    private static List<Backend> backends(List<Integer> tasks) {
+    private Translation byAddress() {
+        return entry(VIRTUAL, 80, "10.0.1.12", 80, 0);
+    }
+
+    private List<Backend> backends(List<Integer> tasks) {
         return tasks.stream().map(n -> new Backend(new TaskId("t" + n), "web", "10.77.0." + n,
-                List.of(new PortConfig("", "tcp", 40_001, 8_080, Optional.empty())))
+                List.of(new PortConfig("", protocol, 40_001, published, Optional.empty())))
                 .on(Optional.of(new NodeId("n" + n)), Optional.empty())).toList();
     }
 
@@ -63,8 +70,8 @@ class ConnectionJudgeTest {
     private SavedRoutes routes() {
         List<NetworkEndpoint> tasks = new ArrayList<>(others);
         serving.forEach(n -> tasks.add(Tables.web(n, "10.0.1.1" + n, n, VIRTUAL)));
-        withdrawn.forEach(
-                n -> tasks.add(Tables.stopping(Tables.web(n, "10.0.1.1" + n, n, VIRTUAL))));
+        withdrawn.forEach(n -> tasks.add(
+                Tables.stopping(Tables.web(n, "10.0.1.1" + n, n, published > 0 ? VIRTUAL : ""))));
         var network = new AgentMessage.NetworkUpdate(NETWORK.id(), Optional.of(NETWORK), tasks,
                 List.of());
         var virtual = new AgentMessage.VirtualIpUpdate(NETWORK.id(), List.of(VIRTUAL), List.of());
@@ -77,7 +84,7 @@ class ConnectionJudgeTest {
 
     private LiveTasks live() {
         return new LiveTasks(SELF, KnownRoutes.NONE.with(routes()),
-                TestObjects.byTask(backends(withdrawn)));
+                TestObjects.byTask(backends(withdrawn)), hostUdp);
     }
 
     private ConnectionJudge.Verdict decide(Translation entry) {
@@ -86,7 +93,7 @@ class ConnectionJudgeTest {
 
     /// Returns the verdicts for `t2`: by its address, the tunnel, the direct way and the proxy.
     private List<ConnectionJudge.Verdict> verdicts() {
-        return List.of(decide(BY_ADDRESS),
+        return List.of(decide(byAddress()),
                 decide(entry("10.77.0.1", 8_080, "240.0.32.1", 40_001, 0)),
                 decide(entry("10.77.0.1", 8_080, "10.77.0.2", 40_001, Translation.DIRECT)),
                 new ConnectionJudge(live()).decide(8_080, new TaskId("t2"), "10.77.0.2", 40_001));
@@ -107,11 +114,11 @@ class ConnectionJudgeTest {
         assertEach(KEEP);
         replace();
         assertEach(KEEP);
-        assertFalse(live().anyEndedSince(first));
+        assertFalse(live().needSweepAfter(first));
         LiveTasks stopping = live();
         withdrawn = List.of();
         assertEach(GONE);
-        assertTrue(live().anyEndedSince(stopping));
+        assertTrue(live().needSweepAfter(stopping));
     }
 
     @Test void taskOfASilentNodeIsAwaitedUntilAnotherServes() {
@@ -120,13 +127,54 @@ class ConnectionJudgeTest {
         replace();
         serving = List.of();
         assertEach(KEEP);
-        Set<String> before = live().suspicions();
+        LiveTasks before = live();
         replace();
         var tunnel = new ConnectionJudge.GoneIfSilent(second(), Optional.empty());
         var direct = new ConnectionJudge.GoneIfSilent(second(),
                 Optional.of(new ConnectionJudge.Direct("10.77.0.2", 40_001)));
         assertEquals(List.of(tunnel, tunnel, direct, direct), verdicts());
-        assertFalse(before.containsAll(live().suspicions()));
+        assertTrue(live().needSweepAfter(before));
+    }
+
+    @Test void taskOfARemovedServiceIsAwaitedOnlyWhileItsHostIsUp() {
+        serving = List.of();
+        withdrawn = List.of(2);
+        published = 0;
+        assertEach(KEEP);
+        down = true;
+        verdicts().forEach(its -> assertInstanceOf(ConnectionJudge.GoneIfSilent.class, its));
+        answers = true;
+        LiveTasks stopping = live();
+        withdrawn = List.of();
+        assertTrue(live().needSweepAfter(stopping));
+    }
+
+    @Test void udpClientsLeaveATaskThatHasEnded() {
+        protocol = "udp";
+        assertEquals(List.of(KEEP, KEEP, KEEP), verdicts().subList(0, 3));
+        serving = List.of(3);
+        assertEquals(List.of(GONE, GONE, GONE), verdicts().subList(0, 3));
+    }
+
+    @Test void udpClientsLeaveALocalContainerBeforeTheLeaderKnowsOfItsEnd() {
+        protocol = "udp";
+        serving = List.of(1);
+        Translation entry = entry("240.0.16.2", 40_001, "172.17.0.2", 80, 0x53001002);
+        assertEquals(GONE, decide(entry));
+        containers = List.of(container());
+        assertEquals(KEEP, decide(entry));
+    }
+
+    @Test void containersKeepTheirWayToAUdpPortOfModeHost() {
+        protocol = "udp";
+        hostUdp = List.of(53L);
+        assertEquals(KEEP, decide(entry("10.77.0.1", 53, "172.17.0.1", 53, Translation.INSIDE)));
+    }
+
+    private RouteTables.LocalTask container() {
+        return new RouteTables.LocalTask(new TaskId("t1"),
+                new PortAddresses("10.77.0.1", "172.17.0.2"),
+                List.of(new PortConfig("", protocol, 80, 40_001, Optional.empty())), false);
     }
 
     @Test void hostThatAnswersKeepsItsConnectionsWithoutItsDaemon() {
@@ -142,9 +190,9 @@ class ConnectionJudgeTest {
     @Test void reusedAddressKeepsOnlyTheClientsOfItsOwnService() {
         serving = List.of();
         others = List.of(Tables.web(9, "10.0.1.12", 3, "10.0.1.3"));
-        assertEquals(GONE, decide(BY_ADDRESS));
+        assertEquals(GONE, decide(byAddress()));
         others = List.of(Tables.web(9, "10.0.1.12", 3, VIRTUAL));
-        assertEquals(KEEP, decide(BY_ADDRESS));
+        assertEquals(KEEP, decide(byAddress()));
     }
 
     @Test void localTaskIsGoneWhenNeitherTheEngineNorTheLeaderHasIt() {
@@ -156,9 +204,7 @@ class ConnectionJudgeTest {
             assertEquals(KEEP, decide(entry));
             serving = List.of();
             assertEquals(GONE, decide(entry));
-            containers = List.of(new RouteTables.LocalTask(new TaskId("t1"),
-                    new PortAddresses("10.77.0.1", "172.17.0.2"),
-                    List.of(new PortConfig("", "tcp", 80, 40_001, Optional.empty())), false));
+            containers = List.of(container());
             assertEquals(KEEP, decide(entry));
         }
     }
