@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import swarm.Program;
 import swarm.core.model.Backend;
 import swarm.core.model.Dependency;
@@ -178,8 +179,15 @@ public sealed interface AgentMessage {
         }
     }
 
-    /// The virtual addresses that the services on a network have got and lost.
-    record VirtualIpUpdate(String network, List<String> added, List<String> gone) { }
+    /// The virtual addresses that the services on a network have got and lost. `names` has the name
+    /// and the aliases of the service at each added address; one is added again if they change.
+    record VirtualIpUpdate(String network, List<String> added, List<String> gone,
+            @Since(11) SortedMap<String, List<String>> names) {
+        /// An update without names.
+        public VirtualIpUpdate(String network, List<String> added, List<String> gone) {
+            this(network, added, gone, new TreeMap<>());
+        }
+    }
 
     /// Requests [RoutesApplied], because a task waits until no node routes clients to it.
     @Since(3) record ConfirmRoutes(String session, long round) implements ToAgent { }
