@@ -18,7 +18,7 @@ import swarm.core.store.SharedMap;
 /// - `virtualIps`: the tasks that get clients, by virtual IP.
 /// - `blocks`: the same tasks, by the first address in the /24 of their virtual IP.
 /// - `attached`: the users' containers by node.
-/// - `allocated`: the virtual IPs of all services, with or without tasks, each as its own key.
+/// - `allocated`: the virtual IPs of all services, and some removed ones, each as its own key.
 /// - `services`: the name and the aliases of the service at each of these. They are not saved, and
 ///   a leader of version 0.11 sends none.
 public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> endpoints,

@@ -1,25 +1,38 @@
 package swarm.core.routes;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Service;
-import swarm.core.model.ServiceId;
+import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
+import swarm.core.model.VirtualIp;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.StoreEvent;
 
 /// The virtual addresses on each network, as committed. A service has its addresses and names also
 /// while it has no task, and nodes then refuse its clients.
+///
+/// A removed address is refused too, until a container or another service gets it. Otherwise a
+/// client that has missed its task's end would get no answer to its retransmissions. A new leader
+/// does not know these addresses.
 final class VirtualIps {
-    private record Owner(ServiceId service, List<String> names) { }
+    /// The most removed addresses of one network. Each costs the nodes a rule.
+    private static final int REMOVED_MAX = 64;
 
-    /// By network id, the service of each address. No network is empty.
-    private final TreeMap<String, TreeMap<String, Owner>> networks = new TreeMap<>();
+    /// By network id, the names at each address; none at a removed one. No network is empty.
+    private final TreeMap<String, TreeMap<String, List<String>>> networks = new TreeMap<>();
+
+    /// By network id, the removed addresses, oldest first.
+    private final TreeMap<String, SequencedSet<String>> removed = new TreeMap<>();
 
     /// By network id, the addresses that have changed since `takeChanges`.
     private final TreeMap<String, TreeSet<String>> changed = new TreeMap<>();
@@ -38,7 +51,23 @@ final class VirtualIps {
                 }
             }
             case StoreEvent.Deleted(Service service) -> remove(service);
-            case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
+            case StoreEvent.Deleted(Network network) -> {
+                networks.remove(network.id());
+                removed.remove(network.id());
+                complete.remove(network.id());
+            }
+            case StoreEvent.Created _, StoreEvent.Updated _ -> onHolder(event.object());
+            case StoreEvent.Deleted _ -> { }
+        }
+    }
+
+    private void onHolder(StoredObject object) {
+        switch (object) {
+            case Task task when task.holdsAddresses() ->
+                    task.networks().forEach(its -> release(its.network().id(), its.address()));
+            case Network network ->
+                    network.attachments().forEach(its -> release(network.id(), its.address()));
+            case StoredObject _ -> { }
         }
     }
 
@@ -47,31 +76,43 @@ final class VirtualIps {
     }
 
     void add(Service service) {
-        change(service, true);
+        for (VirtualIp ip : service.endpoint().virtualIps()) {
+            String network = ip.networkId();
+            String address = service.virtualIp(network).orElseThrow();
+            release(network, address);
+            put(network, address, Optional.of(NetworkEndpoints.serviceNames(service.spec().name(),
+                    service.spec().taskTemplate(), network)));
+        }
     }
 
     private void remove(Service service) {
-        change(service, false);
-    }
-
-    private void change(Service service, boolean exists) {
-        for (var ip : service.endpoint().virtualIps()) {
+        for (VirtualIp ip : service.endpoint().virtualIps()) {
             String network = ip.networkId();
             String address = service.virtualIp(network).orElseThrow();
-            TreeMap<String, Owner> owners = networks.computeIfAbsent(network, _ -> new TreeMap<>());
-            if (exists) {
-                owners.put(address, new Owner(service.id(), NetworkEndpoints.serviceNames(
-                        service.spec().name(), service.spec().taskTemplate(), network)));
-            } else if (owners.containsKey(address)
-                    && owners.get(address).service().equals(service.id())) {
-                owners.remove(address);
+            put(network, address, Optional.of(List.of()));
+            SequencedSet<String> all = removed.computeIfAbsent(network, _ -> new LinkedHashSet<>());
+            all.add(address);
+            if (all.size() > REMOVED_MAX) {
+                release(network, all.getFirst());
             }
-            if (owners.isEmpty()) {
-                networks.remove(network);
-            }
-            changed.computeIfAbsent(network, _ -> new TreeSet<>()).add(address);
-            complete.remove(network);
         }
+    }
+
+    /// Ends the refusal of an address, if it is a removed one.
+    private void release(String network, String address) {
+        if (removed.containsKey(network) && removed.get(network).remove(address)) {
+            put(network, address, Optional.empty());
+        }
+    }
+
+    private void put(String network, String address, Optional<List<String>> names) {
+        var addresses = networks.computeIfAbsent(network, _ -> new TreeMap<>());
+        names.ifPresentOrElse(its -> addresses.put(address, its), () -> addresses.remove(address));
+        if (addresses.isEmpty()) {
+            networks.remove(network);
+        }
+        changed.computeIfAbsent(network, _ -> new TreeSet<>()).add(address);
+        complete.remove(network);
     }
 
     /// Returns all addresses of a network; empty if it has none.
@@ -85,10 +126,10 @@ final class VirtualIps {
 
     /// Returns the present state of some addresses.
     private AgentMessage.VirtualIpUpdate update(String network, Set<String> addresses) {
-        TreeMap<String, Owner> owners = networks.getOrDefault(network, new TreeMap<>());
+        TreeMap<String, List<String>> owners = networks.getOrDefault(network, new TreeMap<>());
         TreeMap<String, List<String>> names = new TreeMap<>();
         addresses.stream().filter(owners::containsKey)
-                .forEach(address -> names.put(address, owners.get(address).names()));
+                .forEach(address -> names.put(address, owners.get(address)));
         return new AgentMessage.VirtualIpUpdate(network, List.copyOf(names.keySet()),
                 addresses.stream().filter(address -> !names.containsKey(address)).toList(), names);
     }

@@ -138,7 +138,23 @@ class SessionNetworksTest extends DispatcherFixture {
         known = known.with(next());
         assertEquals("[[first, www]]", known.networks().first().services().values().toString());
         change(Change.Delete.of(latestView.service(first.id()).orElseThrow()));
-        assertEquals(List.of(), known.with(next()).networks().first().services().values());
+        assertEquals(List.of(List.of()), known.with(next()).networks().first().services().values());
+    }
+
+    @Test
+    void removedAddressIsRefusedUntilAContainerHasIt() {
+        register();
+        start("t1", "n1", "10.0.1.11");
+        KnownRoutes known = KnownRoutes.NONE.with(next());
+        for (int host = 100; host < 170; host++) {
+            createService("db", "10.0.1." + host);
+            change(Change.Delete.of(latestView.service(new ServiceId("db")).orElseThrow()));
+        }
+        known = known.with(next());
+        assertEquals(64, known.networks().first().allocated().size());
+        assertTrue(known.networks().first().isVirtual("10.0.1.169"));
+        start("t2", "n2", "10.0.1.169");
+        assertFalse(known.with(next()).networks().first().isVirtual("10.0.1.169"));
     }
 
     private static Task in(Task task, TaskState state) {
