@@ -1,23 +1,38 @@
 package swarm.core.routes;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import swarm.core.model.Network;
+import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Service;
-import swarm.core.model.ServiceId;
+import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
+import swarm.core.model.VirtualIp;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.StoreEvent;
 
-/// The virtual addresses on each network, as committed. A service has its addresses also while it
-/// has no task, and nodes then refuse its clients.
+/// The virtual addresses on each network, as committed. A service has its addresses and names also
+/// while it has no task, and nodes then refuse its clients.
+///
+/// A removed address is refused too, until a container or another service gets it. Otherwise a
+/// client that has missed its task's end would get no answer to its retransmissions. A new leader
+/// does not know these addresses.
 final class VirtualIps {
-    /// By network id, the service of each address. No network is empty.
-    private final TreeMap<String, TreeMap<String, ServiceId>> networks = new TreeMap<>();
+    /// The most removed addresses of one network. Each costs the nodes a rule.
+    private static final int REMOVED_MAX = 64;
+
+    /// By network id, the names at each address; none at a removed one. No network is empty.
+    private final TreeMap<String, TreeMap<String, List<String>>> networks = new TreeMap<>();
+
+    /// By network id, the removed addresses, oldest first.
+    private final TreeMap<String, SequencedSet<String>> removed = new TreeMap<>();
 
     /// By network id, the addresses that have changed since `takeChanges`.
     private final TreeMap<String, TreeSet<String>> changed = new TreeMap<>();
@@ -29,36 +44,75 @@ final class VirtualIps {
         switch (event) {
             case StoreEvent.Created(Service service) -> add(service);
             case StoreEvent.Updated(Service before, Service service) -> {
-                if (!before.endpoint().virtualIps().equals(service.endpoint().virtualIps())) {
+                if (!before.endpoint().virtualIps().equals(service.endpoint().virtualIps())
+                        || !attachments(before).equals(attachments(service))) {
                     remove(before);
                     add(service);
                 }
             }
             case StoreEvent.Deleted(Service service) -> remove(service);
-            case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
+            case StoreEvent.Deleted(Network network) -> {
+                networks.remove(network.id());
+                removed.remove(network.id());
+                complete.remove(network.id());
+            }
+            case StoreEvent.Created _, StoreEvent.Updated _ -> onHolder(event.object());
+            case StoreEvent.Deleted _ -> { }
         }
+    }
+
+    private void onHolder(StoredObject object) {
+        switch (object) {
+            case Task task when task.holdsAddresses() ->
+                    task.networks().forEach(its -> release(its.network().id(), its.address()));
+            case Network network ->
+                    network.attachments().forEach(its -> release(network.id(), its.address()));
+            case StoredObject _ -> { }
+        }
+    }
+
+    private static List<NetworkAttachment> attachments(Service service) {
+        return service.spec().taskTemplate().networks();
     }
 
     void add(Service service) {
-        change(service, (addresses, address) -> addresses.put(address, service.id()));
+        for (VirtualIp ip : service.endpoint().virtualIps()) {
+            String network = ip.networkId();
+            String address = service.virtualIp(network).orElseThrow();
+            release(network, address);
+            put(network, address, Optional.of(NetworkEndpoints.serviceNames(service.spec().name(),
+                    service.spec().taskTemplate(), network)));
+        }
     }
 
     private void remove(Service service) {
-        change(service, (addresses, address) -> addresses.remove(address, service.id()));
-    }
-
-    /// Calls `edit` for each address of a service, with the addresses of its network.
-    private void change(Service service, BiConsumer<TreeMap<String, ServiceId>, String> edit) {
-        for (var ip : service.endpoint().virtualIps()) {
+        for (VirtualIp ip : service.endpoint().virtualIps()) {
             String network = ip.networkId();
             String address = service.virtualIp(network).orElseThrow();
-            edit.accept(networks.computeIfAbsent(network, _ -> new TreeMap<>()), address);
-            if (networks.get(network).isEmpty()) {
-                networks.remove(network);
+            put(network, address, Optional.of(List.of()));
+            SequencedSet<String> all = removed.computeIfAbsent(network, _ -> new LinkedHashSet<>());
+            all.add(address);
+            if (all.size() > REMOVED_MAX) {
+                release(network, all.getFirst());
             }
-            changed.computeIfAbsent(network, _ -> new TreeSet<>()).add(address);
-            complete.remove(network);
         }
+    }
+
+    /// Ends the refusal of an address, if it is a removed one.
+    private void release(String network, String address) {
+        if (removed.containsKey(network) && removed.get(network).remove(address)) {
+            put(network, address, Optional.empty());
+        }
+    }
+
+    private void put(String network, String address, Optional<List<String>> names) {
+        var addresses = networks.computeIfAbsent(network, _ -> new TreeMap<>());
+        names.ifPresentOrElse(its -> addresses.put(address, its), () -> addresses.remove(address));
+        if (addresses.isEmpty()) {
+            networks.remove(network);
+        }
+        changed.computeIfAbsent(network, _ -> new TreeSet<>()).add(address);
+        complete.remove(network);
     }
 
     /// Returns all addresses of a network; empty if it has none.
@@ -66,8 +120,18 @@ final class VirtualIps {
         if (!networks.containsKey(network)) {
             return Optional.empty();
         }
-        return Optional.of(complete.computeIfAbsent(network, _ -> new AgentMessage.VirtualIpUpdate(
-                network, List.copyOf(networks.get(network).keySet()), List.of())));
+        return Optional.of(complete.computeIfAbsent(network,
+                _ -> update(network, networks.get(network).keySet())));
+    }
+
+    /// Returns the present state of some addresses.
+    private AgentMessage.VirtualIpUpdate update(String network, Set<String> addresses) {
+        TreeMap<String, List<String>> owners = networks.getOrDefault(network, new TreeMap<>());
+        TreeMap<String, List<String>> names = new TreeMap<>();
+        addresses.stream().filter(owners::containsKey)
+                .forEach(address -> names.put(address, owners.get(address)));
+        return new AgentMessage.VirtualIpUpdate(network, List.copyOf(names.keySet()),
+                addresses.stream().filter(address -> !names.containsKey(address)).toList(), names);
     }
 
     boolean hasChanged() {
@@ -77,12 +141,7 @@ final class VirtualIps {
     /// Returns the changes since the last call, by network id.
     Map<String, AgentMessage.VirtualIpUpdate> takeChanges() {
         Map<String, AgentMessage.VirtualIpUpdate> updates = new LinkedHashMap<>();
-        changed.forEach((network, addresses) -> {
-            Set<String> now = networks.getOrDefault(network, new TreeMap<>()).keySet();
-            updates.put(network, new AgentMessage.VirtualIpUpdate(network,
-                    addresses.stream().filter(now::contains).toList(),
-                    addresses.stream().filter(address -> !now.contains(address)).toList()));
-        });
+        changed.forEach((network, addresses) -> updates.put(network, update(network, addresses)));
         changed.clear();
         return updates;
     }

@@ -240,7 +240,8 @@ public final class SlotFacts {
 
     private Facts.Task asStopping(Task old) {
         long graceMs = Math.max(0, old.spec().container().graceNs()) / NANOS_PER_MS;
-        boolean overdue = timers.passed("stops " + old.id(), graceMs + STOP_MS);
+        boolean overdue =
+                old.status().isEvicted() || timers.passed("stops " + old.id(), graceMs + STOP_MS);
         return new Facts.Task(overdue ? Stage.OVERDUE : Stage.RUNNING, old.nodeId());
     }
 
@@ -276,8 +277,12 @@ public final class SlotFacts {
     }
 
     /// Returns whether a new task starts before the old one stops. With local data both need room
-    /// on the same node for that.
+    /// on the same node for that. The service's order may have changed since the candidate got the
+    /// old task's addresses.
     public boolean startsFirst() {
+        if (service.startsFirst() && new SlotAddresses(slot).candidateSharesAny()) {
+            return false;
+        }
         if (!service.startsFirst() || !slot.isOutdated() || slot.current().isEmpty()) {
             return service.startsFirst();
         }
