@@ -10,6 +10,7 @@ import swarm.core.model.Cluster;
 import swarm.core.model.EndpointSpec;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkAttachment;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
@@ -244,6 +245,8 @@ public final class AddressAllocator {
         }
 
         /// Earlier tasks of the slot on that node may hold the address: they end before it starts.
+        /// So may those of a removed node, whose home this host has taken over in a restore.
+        ///
         /// Two homes have one address if a slot has taken it while the other was scaled away. It
         /// stays with the slot that still has a task with it.
         private boolean isFreeFor(Task task, NodeId node, long offset) {
@@ -257,7 +260,8 @@ public final class AddressAllocator {
                         .anyMatch(its -> its.address().equals(subnet.address(offset)));
             }
             return allocations.isHeldOnlyBy(subnet, offset, old ->
-                    SlotRecord.key(old).equals(slotKey) && old.nodeId().equals(Optional.of(node)));
+                    SlotRecord.key(old).equals(slotKey)
+                            && latestView.nodeOf(old).map(Node::id).orElse(node).equals(node));
         }
 
         /// Returns the next free address. On a full network, a slot that leaves its home takes the

@@ -26,7 +26,7 @@ public record SlotAddresses(SlotState slot) {
 
     /// Returns the addresses to store with the home. A record of version 0.11 has none, so the task
     /// that the present change removes counts too.
-    List<String> ofHome() {
+    public List<String> ofHome() {
         if (!areKept()) {
             return List.of();
         }

@@ -9,13 +9,15 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.SlotRoles;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Volume;
+import swarm.core.slots.SlotAddresses;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 
 /// The host on which a backup is restored, with the volumes that its engine has.
 ///
 /// A host that has lost its state directory becomes a new node. It is recognised by its name, and
-/// gets the settings of its former node, and those homes whose volumes it has.
+/// gets the settings of its former node, and those homes whose volumes it has, with their addresses.
 public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> volumes) {
     /// Returns the node that this host was; empty unless exactly one live node had its name.
     public Optional<Node> formerNode(View backup) {
@@ -39,10 +41,17 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         for (SlotRecord home : backup.slotRecordsOn(former.id())) {
             if (volumes.keySet().containsAll(home.volumes())) {
                 changes.add(new Change.Update(home.withHome(home.service(), node, home.sources())
+                        .withAddresses(addresses(home, backup))
                         .withRoles(home.roles().map(RestoredHost::moved))));
             }
         }
         return changes;
+    }
+
+    private static List<String> addresses(SlotRecord home, View backup) {
+        return backup.service(home.service())
+                .flatMap(owner -> home.slotIn(owner).map(slot -> SlotState.of(owner, slot, backup)))
+                .map(slot -> new SlotAddresses(slot).ofHome()).orElse(home.addresses());
     }
 
     /// A restore declares only the managers lost. A worker at another address may be another host

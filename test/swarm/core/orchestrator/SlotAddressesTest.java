@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -20,9 +23,11 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskState;
 import swarm.core.model.Version;
+import swarm.core.model.Volume;
 import swarm.core.scheduler.AddressAllocator;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
+import swarm.core.volumes.RestoredHost;
 
 /// A slot with a home keeps its addresses there. The swarm keeps no history, and its networks have
 /// five addresses each, so that a free one is soon taken.
@@ -199,6 +204,25 @@ final class SlotAddressesTest {
         assertEquals(List.of(), leader.view.slotRecord("db/1").orElseThrow().addresses(),
                 "a manager of that release would have this write repeated for ever");
         scaleAwayAndBack();
+        assertEquals(first, addresses());
+    }
+
+    @ParameterizedTest @ValueSource(booleans = {true, false})
+    void hostThatRestoresABackupAsANewNodeHasTheAddresses(boolean ofLastRelease) {
+        SlotRecord record = leader.view.slotRecord("db/1").orElseThrow();
+        if (ofLastRelease) {
+            leader.write(new Change.Update(record.withAddresses(List.of())));
+        }
+        Node former = leader.view.node(home).orElseThrow();
+        Node self = new Node(new NodeId("n8"), Version.NONE, former.createdAt(), former.createdAt(),
+                former.spec(), former.description(), former.status(), Optional.empty());
+        TreeMap<String, Volume.Driver> volumes = new TreeMap<>();
+        volumes.put("rows1", new Volume.Driver(Volume.Driver.LOCAL, 0, false, false));
+        leader.apply(new RestoredHost("n9", volumes).succeed(former, self, leader.view)
+                .toArray(Change[]::new));
+        leader.elect();
+        run(10_000);
+        assertTrue(isOn(running(), self.id()));
         assertEquals(first, addresses());
     }
 
