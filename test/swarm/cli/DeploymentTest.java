@@ -258,6 +258,14 @@ class DeploymentTest {
         assertShows(0, "service wait web", "web: completed");
     }
 
+    @Test void migrationIsKnownByItsEarlierResultWhileTheHistoryHasIt() {
+        start("--restart-condition on-failure once");
+        site.update("--image again");
+        assertShows(0, "service wait web", "web: completed");
+        site.passAnHour();
+        assertShows(1, "service wait web", "exited with 0", "mode: replicated-job");
+    }
+
     @Test void serverWithoutAPortIsKnownByItsEarlierTasks() {
         start("--restart-condition on-failure v1");
         site.update("--image once");
@@ -274,24 +282,29 @@ class DeploymentTest {
         assertShows(1, "service wait web", "has paused", "exited with 0");
     }
 
+    @Test void badReleasesDoNotTurnAServerIntoAMigration() {
+        start("--restart-condition on-failure v1");
+        site.crash("v1");
+        for (String image : List.of("once", "again")) {
+            site.pass(20_000);
+            site.update("--image " + image);
+            assertShows(1, "service wait web", "exited with 0", "mode: replicated-job");
+        }
+    }
+
+    @Test void serverWithoutAHistoryIsStillAServer() {
+        site.leader.configure(1, false);
+        start("--restart-condition on-failure v1");
+        site.update("--image once");
+        site.pass(30_000);
+        assertShows(1, "service wait web", "exited with 0", "mode: replicated-job");
+    }
+
     @Test void serverWithAPortIsNoChoreWhateverItsDelay() {
         start("--restart-delay 5m -p 80:80 v1");
         site.update("--image once");
         assertShows(1, "service wait web", "has paused", "exited with 0");
         site.expect(1, "status --check");
-    }
-
-    @Test void pauseStaysAFailureWhileTasksCrashJustAfterTheirMonitor() {
-        start("v1");
-        crashOnceIn("v2");
-        for (int crashes = 0; crashes < 3; crashes++) {
-            site.pass(13_000);
-            site.crash("v2");
-        }
-        site.pass(12_000);
-        assertShows(1, "service wait web", "has paused");
-        site.pass(20_000);
-        site.expect(0, "service wait web");
     }
 
     @ParameterizedTest

@@ -2,7 +2,6 @@ package swarm.core.deployment;
 
 import static swarm.core.model.Units.NANOS_PER_MS;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
@@ -15,13 +14,10 @@ import swarm.core.model.UpdateStatus;
 /// Decides whether the pause of an update is a failure. As in Docker, the end of any new task
 /// pauses an update, and that status stays until the next one, whatever runs afterwards.
 record Pause(Service service, Workload workload, List<ObservedSlot> slots, Instant now) {
-    /// Crashes that are further apart are separate incidents.
-    private static final Duration CRASH_INTERVAL_MAX = Duration.ofMinutes(5);
-
     /// Returns whether the pause has kept none of the `desired` slots from the present spec, and
     /// either its task was meant to end, or every slot has recovered since.
     boolean isHarmless(long desired) {
-        if (desired == 0 || slots.stream().anyMatch(this::crashesAfterMonitor)) {
+        if (desired == 0) {
             return false;
         }
         if (followsExitWith0()) {
@@ -46,23 +42,6 @@ record Pause(Service service, Workload workload, List<ObservedSlot> slots, Insta
             return workload.mayEnd();
         }
         return slot.serving().filter(task -> task.hasHadStatusFor(watchNs(), now)).isPresent();
-    }
-
-    /// Returns whether the slot is in a crash loop whose tasks pass the monitor. The loop is over
-    /// after twice the interval between its last two crashes.
-    private boolean crashesAfterMonitor(ObservedSlot slot) {
-        List<Instant> crashes = slot.tasks().stream()
-                .filter(task -> task.upToDate() && task.state() == TaskState.FAILED)
-                .filter(ObservedTask::endedByItself).map(ObservedTask::reportedAt)
-                .sorted().toList();
-        if (crashes.size() < 2 || slot.isCompleted()) {
-            return false;
-        }
-        Duration interval = Duration.between(crashes.get(crashes.size() - 2), crashes.getLast());
-        Duration run = interval.minusNanos(service.spec().taskTemplate().restart().delayNs());
-        boolean passedMonitor = run.compareTo(Duration.ofNanos(service.monitorNs())) >= 0;
-        boolean isRecent = now.isBefore(crashes.getLast().plus(interval.multipliedBy(2)));
-        return passedMonitor && isRecent && interval.compareTo(CRASH_INTERVAL_MAX) <= 0;
     }
 
     /// The slot's proof keeps a later reboot or drain from reviving the pause. It does not count if
