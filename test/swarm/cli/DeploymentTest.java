@@ -300,6 +300,13 @@ class DeploymentTest {
         assertShows(1, "service wait web", "exited with 0", "mode: replicated-job");
     }
 
+    @Test void waitSaysThatItTakesAServiceWithALongDelayForAChore() {
+        start("--restart-delay 5m v1");
+        assertFalse(site.expect(0, "service wait web").contains("chore"));
+        site.update("--image once");
+        assertShows(0, "service wait web", "web: completed", "taken for a chore");
+    }
+
     @Test void serverWithAPortIsNoChoreWhateverItsDelay() {
         start("--restart-delay 5m -p 80:80 v1");
         site.update("--image once");

@@ -101,7 +101,7 @@ public final class DeploymentCheck {
                 note(stage, decisive));
     }
 
-    /// Returns advice for a service that is judged as a server, but may be meant to end.
+    /// Returns advice if the result depends on whether the tasks are meant to end.
     private String note(Stage stage, Optional<TaskError> failure) {
         boolean hasStoppedUpdate = (stage == Stage.PAUSED || wasRolledBack())
                 && failure.filter(task -> task.status().state() == TaskState.COMPLETE).isPresent();
@@ -110,8 +110,14 @@ public final class DeploymentCheck {
                     + "`failure_action: continue`"
                     + (workload == Workload.PERIODIC ? "" : ", or " + AS_JOB);
         }
-        boolean stillRuns = stage == Stage.DONE && !wasRolledBack() && counts.running() > 0;
-        return stillRuns && workload == Workload.ONCE
+        if (stage != Stage.DONE || wasRolledBack()) {
+            return "";
+        }
+        if (workload == Workload.PERIODIC && counts.completed() > 0) {
+            return "it has exited with 0, and is taken for a chore because it has no port and a "
+                    + "long restart delay; if it is a server, it is down until that delay is over";
+        }
+        return workload == Workload.ONCE && counts.running() > 0
                 ? "its task still runs; to wait for its result, " + AS_JOB : "";
     }
 
