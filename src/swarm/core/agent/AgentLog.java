@@ -25,7 +25,7 @@ public final class AgentLog {
     public Optional<LogLine> of(AgentEvent event) {
         LogLine line = LogLine.info((Record) event);
         return switch (event) {
-            case AgentEvent.TaskMoved moved -> Optional.of(withoutErrorText(moved));
+            case AgentEvent.TaskMoved moved -> Optional.of(lineOf(moved));
             case AgentEvent.SessionGranted _ -> {
                 hadManagers = true;
                 yield Optional.of(line);
@@ -46,7 +46,7 @@ public final class AgentLog {
     }
 
     /// Failures have a series of their own, so that a large deployment does not hide them.
-    private static LogLine withoutErrorText(AgentEvent.TaskMoved moved) {
+    private static LogLine lineOf(AgentEvent.TaskMoved moved) {
         LogLine line = LogLine.info(new AgentEvent.TaskMoved(moved.slot(), moved.task(),
                 LoggedTask.status(moved.status())));
         String service = LoggedTask.service(moved.slot());

@@ -91,7 +91,8 @@ final class DependencyStore {
             text = Template.expand(new String(spec.data(), StandardCharsets.UTF_8), data,
                     List.of(), functions);
         } catch (Template.TemplateException templateException) {
-            throw new UnusableException(spec.name() + ": " + templateException.getMessage());
+            throw new UnusableException(
+                    "expanding " + spec.name() + " failed: " + templateException.getMessage());
         }
         if (!missing.isEmpty()) {
             throw new UnusableException("the template " + spec.name() + " names "

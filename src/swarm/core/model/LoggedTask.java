@@ -2,8 +2,8 @@ package swarm.core.model;
 
 import java.util.Locale;
 
-/// The words for a task in the daemon's log. The text of its error is never among them: an engine
-/// or a health check can quote a secret, a login or the environment.
+/// The words for a task in the daemon's log. The text of its error can quote a secret, so it is
+/// logged only on the task's node, and only if it says why the task cannot start.
 public final class LoggedTask {
     private LoggedTask() { }
 
@@ -33,13 +33,21 @@ public final class LoggedTask {
         return status.containerStatus().map(TaskStatus.ContainerStatus::exitCode).orElse(0L);
     }
 
-    /// Returns a status with the kind of its error in place of the text.
+    /// Returns a status for the log of its node, with the kind of its error in place of a text that
+    /// is not logged.
     public static TaskStatus status(TaskStatus status) {
         String err = status.err();
-        boolean quotesNothing = err.isEmpty() || Phrases.saysOnlyExit(err, exitCode(status));
+        boolean isLogged = err.isEmpty() || Phrases.saysOnlyExit(err, exitCode(status))
+                || precedesStart(status) && !Phrases.saysExpansionFailed(err);
         TaskStatus plain = status.withErr(
-                quotesNothing ? err : kind(status) + "; see `swarm service ps --no-trunc`");
+                isLogged ? err : kind(status) + "; see `swarm service ps --no-trunc`");
         return status.problem().map(problem -> problem.withCause("").withRemedy(""))
                 .map(plain::explainedBy).orElse(plain);
+    }
+
+    /// Returns whether neither the task's program nor its health check has run.
+    private static boolean precedesStart(TaskStatus status) {
+        return status.state().before(TaskState.STARTING) || status.state() == TaskState.REJECTED
+                || status.problem().filter(why -> why.is(Problem.Kind.START_FAILED)).isPresent();
     }
 }

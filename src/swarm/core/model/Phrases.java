@@ -57,6 +57,11 @@ public final class Phrases {
         return error.startsWith("No such image: ");
     }
 
+    /// Whether the error of a task is that of a template, which can quote a secret.
+    static boolean saysExpansionFailed(String error) {
+        return error.startsWith("expanding ");
+    }
+
     /// Whether the error of a task is Docker's for this exit code, and nothing more.
     static boolean saysOnlyExit(String error, long code) {
         return error.equals("task: non-zero exit (" + code + ")");

@@ -1,24 +1,44 @@
 package swarm.core.agent;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Problem;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 
-/// The agent's lines have no text of an error, and no loss that is only a start.
+/// The agent's lines say why a task cannot start. They have no output of a task, and no loss that
+/// is only a start.
 final class AgentLogTest {
     private final AgentLog log = new AgentLog(true);
+
+    private String line(TaskStatus status) {
+        return log.of(new AgentEvent.TaskMoved("shop.1", new TaskId("t"), status)).orElseThrow()
+                .text();
+    }
+
+    private static TaskStatus in(TaskState state) {
+        return TaskStatus.of(Instant.EPOCH, state, "");
+    }
+
+    @Test void reasonWhyATaskCannotStartIsLogged() {
+        for (TaskStatus status : List.of(
+                in(TaskState.REJECTED).withErr("bind source path does not exist: /nas"),
+                in(TaskState.FAILED).withStartError("exec: /nas: no such file or directory"),
+                in(TaskState.PREPARING).withErr("No such image: hub/nas (no route to host)"))) {
+            assertEquals(2, line(status).split("/nas").length, line(status));
+        }
+    }
 
     @Test void outputOfAHealthCheckIsLeftOut() {
         TaskStatus status = TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "started")
                 .withProblem(Problem.Kind.UNHEALTHY.of("its check printed: hunter2"));
-        String line = log.of(new AgentEvent.TaskMoved("shop.1", new TaskId("t"), status))
-                .orElseThrow().text();
+        String line = line(status);
         assertTrue(line.matches("TaskMoved Slot=\"shop.1\" Task=\"t\" Status=.*unhealthy.*"), line);
         assertFalse(line.contains("hunter2"), line);
     }

@@ -262,6 +262,20 @@ class AgentStepTest extends SteppedAgent {
                 new String(create.request().files().getFirst().data(), StandardCharsets.UTF_8));
     }
 
+    @Test
+    void errorOfATemplateIsNotLogged() {
+        grant("s");
+        Dependency key = TestObjects.secret("key", "{{range \"hunter2\"}}{{end}}", "golang");
+        List<AgentOutput> assigned =
+                step(assignAll("s", 1, TestObjects.task("t1", "n1", List.of(key))));
+        step(new AgentInput.FromManager(new AgentMessage.AssignDependency("s", 2, key)));
+        AgentEvent rejected = answer(assigned, EngineCall.EnsureImage.class,
+                new EngineAnswer.Done()).stream().filter(AgentOutput.Event.class::isInstance)
+                .map(output -> ((AgentOutput.Event) output).event()).toList().getLast();
+        assertTrue(rejected.toString().contains("hunter2"), rejected.toString());
+        assertFalse(new AgentLog(false).of(rejected).orElseThrow().text().contains("hunter2"));
+    }
+
     /// (swarmkit agent/secrets tests)
     @Test
     void containerWaitsForItsSecretWhichIsNeverSaved() {
