@@ -10,18 +10,22 @@ patience_s=10
 
 is_mounted() { findmnt --mountpoint "$1" >/dev/null; }
 
-was_mounted() { grep -qsxF "$1" $record; }
+# A record that names its own disk, such as /var, was copied from a host with other partitions.
+was_mounted() { grep -qsxF "$1" $record && [ "${record#"$1"/}" = $record ]; }
 
 is_configured() {
     findmnt --fstab --mountpoint "$1" >/dev/null 2>&1 \
         || [ -s "/etc/systemd/system/$(systemd-escape --path --suffix=mount "$1")" ]
 }
 
-# Whether the state needs a disk at $1. A membership that is there without the disk is either an old
-# copy, or was moved there when the disk was retired.
+# Whether the membership below the mount point got there after the disk came into use. It was then
+# moved off the disk, which is retired. An earlier one is an old copy. No copy keeps a file's ctime.
+was_moved_back() { [ -n "$(find "$state/node.json" -cnewer $record)" ]; }
+
+# Whether the state needs a disk at $1.
 is_needed() {
     if [ -e "$state/node.json" ]; then
-        was_mounted "$1" && is_configured "$1"
+        was_mounted "$1" && { is_configured "$1" || ! was_moved_back; }
     else
         was_mounted "$1" || is_configured "$1"
     fi
