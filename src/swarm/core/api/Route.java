@@ -73,7 +73,7 @@ public sealed interface Route {
         /// Returns what to check if the backup's format cannot show a cut; otherwise "".
         public String warning() {
             return backup.release() >= Snapshot.SIZE_SINCE ? ""
-                    : "a backup in the format of 0.7.0 or older does not show whether it is "
+                    : "this backup of an earlier version does not show whether it is "
                     + "complete; check the numbers of its services (" + backup.services().size()
                     + ") and tasks (" + backup.tasks().size() + ")";
         }

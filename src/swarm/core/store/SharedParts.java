@@ -19,9 +19,6 @@ import swarm.core.model.TaskSpec;
 ///
 /// A task is written without the spec and labels that its service has.
 final class SharedParts {
-    /// The first release that reads such tasks.
-    static final int BRIEF_SINCE = 5;
-
     private static final TaskSpec NO_SPEC = new TaskSpec(Optional.empty(), Optional.empty(),
             Optional.empty(), Optional.empty(), Optional.empty(), 0, "", List.of(),
             Optional.empty());

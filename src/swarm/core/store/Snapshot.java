@@ -15,7 +15,8 @@ import swarm.json.Since;
 /// Converts a view to bytes and back, with one line for each object and each kept outcome. A view
 /// is immutable, so a worker thread takes the snapshot, never the manager's own thread.
 public final class Snapshot {
-    /// The first release that reads the number of lines, by which every cut is detected.
+    /// The first format with the number of lines, by which every cut is detected. No lower one is
+    /// written.
     public static final int SIZE_SINCE = 7;
 
     private Snapshot() { }
@@ -53,7 +54,7 @@ public final class Snapshot {
     /// reader that does not keep them needs little memory.
     public static Stream<byte[]> lines(View view) {
         List<Part> parts = new ArrayList<>();
-        parts.add(new Part.Head(view.index(), view.release()));
+        parts.add(new Part.Head(view.index(), Math.max(view.release(), SIZE_SINCE)));
         view.cluster().ifPresent(cluster -> parts.add(new Part.Stored(cluster)));
         view.nodes().forEach(node -> parts.add(new Part.Stored(node)));
         List.of(StoredObject.Kind.SECRET, StoredObject.Kind.CONFIG).forEach(kind ->
@@ -64,14 +65,12 @@ public final class Snapshot {
         view.services().forEach(service -> parts.add(new Part.Stored(service)));
         view.tasks().forEach(task -> parts.add(new Part.Stored(task)));
         view.answers().all().forEach(result -> parts.add(new Part.Answered(result)));
-        if (view.release() >= SIZE_SINCE) {
-            parts.add(1, new Part.Size(parts.size() + 1));
-        }
+        parts.add(1, new Part.Size(parts.size() + 1));
         return parts.stream().map(part -> line(shortened(part, view)));
     }
 
     private static Part shortened(Part part, View view) {
-        return view.release() >= SharedParts.BRIEF_SINCE && part instanceof Part.Stored(Task task)
+        return part instanceof Part.Stored(Task task)
                 ? SharedParts.brief(task, view).<Part>map(Part.BriefTask::new).orElse(part) : part;
     }
 

@@ -170,7 +170,7 @@ class ReleasesTest {
         List<byte[]> lines = new ArrayList<>(Snapshot.write(ROWS));
         assertEquals(1, ROWS.release());
         String head = new String(lines.getFirst(), StandardCharsets.UTF_8);
-        lines.set(0, head.replace("\"Format\":1", "\"Format\":" + Since.RELEASE)
+        lines.set(0, head.replaceFirst("\"Format\":[0-9]+", "\"Format\":" + Since.RELEASE)
                 .getBytes(StandardCharsets.UTF_8));
         View later = Snapshot.read(lines);
         assertEquals(Since.RELEASE, later.release());

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,7 +27,6 @@ import swarm.core.model.Version;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
-import swarm.json.Since;
 
 /// A follower, and a manager after its restart, has each spec and each network in memory once.
 class SharedPartsTest {
@@ -67,10 +65,9 @@ class SharedPartsTest {
     }
 
     @Test
-    void snapshotRepeatsTheSpecOnlyForOlderManagers() {
+    void snapshotDoesNotRepeatTheSpecOfAService() {
         replay(new Change.Create(task("old")));
-        assertTrue(new String(Snapshot.write(view).getLast(), UTF_8).contains("Image"));
-        List<byte[]> lines = Snapshot.write(view.after(view.index(), 5));
+        List<byte[]> lines = Snapshot.write(view);
         assertFalse(new String(lines.getLast(), UTF_8).contains("Image"));
         assertThrows(JsonException.class, () -> Snapshot.read(List.of(lines.getLast())));
     }
@@ -78,13 +75,14 @@ class SharedPartsTest {
     @Test
     void snapshotThatIsCutOffIsRefused() throws JsonException {
         replay(new Change.Create(task("old")));
-        List<byte[]> lines = Snapshot.write(view.after(view.index(), Since.RELEASE));
+        List<byte[]> lines = Snapshot.write(view);
         assertEquals(view.tasks().size(), Snapshot.read(lines).tasks().size());
         for (int kept = 2; kept < lines.size(); kept++) {
             List<byte[]> firstLines = lines.subList(0, kept);
             assertThrows(JsonException.class, () -> Snapshot.read(firstLines));
         }
-        List<byte[]> withoutSize = new ArrayList<>(Snapshot.write(view));
+        List<byte[]> withoutSize = new ArrayList<>(lines);
+        withoutSize.remove(1);
         withoutSize.add(Arrays.copyOf(withoutSize.removeLast(), 10));
         assertThrows(JsonException.class, () -> Snapshot.read(withoutSize));
     }
