@@ -25,6 +25,8 @@ public final class Exchange {
     /// The request's body. Unlike `body()`, reading it here does not send 100 Continue.
     final HttpBody body;
     final ServerLimits limits;
+    /// Runs before the head of the response is sent.
+    private final IoAction onBegin;
     /// True while the client waits for 100 Continue before it sends the body.
     private boolean expects;
     /// True once the head of a response is being sent.
@@ -38,18 +40,15 @@ public final class Exchange {
     /// The thread that reads from the connection while the handler responds, if there is one.
     private Optional<Thread> inBackground = Optional.empty();
 
-    Exchange(HttpConnection connection, Request request, HttpServer server) throws IOException {
-        this(connection, request, server.limits, server.running);
-    }
-
     /// `reusable` is false if the connection serves no further request in any case.
-    Exchange(HttpConnection connection, Request request, ServerLimits limits, boolean reusable)
-            throws IOException {
+    Exchange(HttpConnection connection, Request request, ServerLimits limits, boolean reusable,
+            IoAction onBegin) throws IOException {
         this.connection = connection;
         this.request = request;
         this.body = new HttpBody(connection.in, HttpReader.length(request.headers(), 0));
         this.expects = request.headers().lists("Expect", "100-continue");
         this.limits = limits;
+        this.onBegin = onBegin;
         this.keepAlive = reusable && !request.headers().lists("Connection", "close");
     }
 
@@ -144,6 +143,7 @@ public final class Exchange {
         leave();
         begun = true;
         takenOver = true;
+        onBegin.run();
         HttpWriter.send(connection.out, response, headers, EMPTY);
     }
 
@@ -191,6 +191,7 @@ public final class Exchange {
             throw new IllegalStateException("answered twice: " + request.target());
         }
         begun = true;
+        onBegin.run();
         HttpWriter.send(connection.out, response, keepAlive ? framed
                 : framed.with("Connection", "close"), bytes);
     }

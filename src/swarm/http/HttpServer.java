@@ -2,9 +2,11 @@ package swarm.http;
 
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import swarm.runtime.Time;
@@ -24,18 +26,25 @@ public final class HttpServer {
     final Consumer<Exception> onError;
     private final Thread acceptor;
     private final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
+    private final StreamLimit allStreams;
+    /// The places for the connections of other listeners, and the limit of their streams.
+    private final Semaphore remotePlaces;
+    private final StreamLimit remoteStreams;
     /// Cleared by `stop` and never set again: the server then accepts no connections and no
     /// requests.
     volatile boolean running = true;
 
-    /// `troubles` may be called from any thread. It receives the exceptions of handlers, and the
-    /// first of several failures in a row to accept a connection.
+    /// `troubles` may be called from any thread. It receives the exceptions of handlers, the
+    /// first of several failures in a row to accept a connection, and a report of leaked streams.
     public HttpServer(ServerSocketChannel listener, ServerLimits limits, Handler handler,
             Consumer<Exception> troubles) {
         this.limits = limits;
         this.listener = listener;
         this.handler = handler;
         this.onError = troubles;
+        this.allStreams = new StreamLimit(limits.connectionsMax(), troubles);
+        this.remotePlaces = new Semaphore(remoteMax());
+        this.remoteStreams = new StreamLimit(remoteMax(), troubles);
         this.acceptor = Thread.ofPlatform().name("http-accept").unstarted(this::acceptAll);
     }
 
@@ -46,11 +55,24 @@ public final class HttpServer {
     /// Serves a connection that another listener has accepted, and waits until it has ended. Such
     /// connections get half of the limit, so that they cannot lock the local clients out.
     public void serve(ByteStream stream) throws InterruptedException {
-        Optional<Thread> thread = admit(stream, "http-" + Thread.currentThread().getName(),
-                limits.connectionsMax() / 2);
-        if (thread.isPresent()) {
-            thread.get().join();
+        ServerConnection connection = new ServerConnection(this, new HttpConnection(stream),
+                List.of(remoteStreams, allStreams));
+        if (!remotePlaces.tryAcquire()) {
+            connection.rejectOverLimit(remoteMax());
+            return;
         }
+        try {
+            Optional<Thread> thread = admit(connection, "http-" + Thread.currentThread().getName());
+            if (thread.isPresent()) {
+                thread.get().join();
+            }
+        } finally {
+            remotePlaces.release();
+        }
+    }
+
+    private int remoteMax() {
+        return limits.connectionsMax() / 2;
     }
 
     public void stop(long graceMs) throws IOException, InterruptedException {
@@ -92,8 +114,8 @@ public final class HttpServer {
         boolean works = true;
         for (long number = 1; running; number++) {
             try {
-                admit(new SocketStream(listener.accept()), "http-" + number,
-                        limits.connectionsMax());
+                HttpConnection accepted = new HttpConnection(new SocketStream(listener.accept()));
+                admit(new ServerConnection(this, accepted, List.of(allStreams)), "http-" + number);
                 works = true;
             } catch (Exception | Error e) {
                 if (running && works) {
@@ -106,10 +128,9 @@ public final class HttpServer {
     }
 
     /// Returns the thread that serves the connection; empty if it was refused.
-    private Optional<Thread> admit(ByteStream stream, String name, int connectionsMax) {
-        ServerConnection connection = new ServerConnection(this, new HttpConnection(stream));
-        if (connections.size() >= connectionsMax) {
-            connection.rejectOverLimit(connectionsMax);
+    private Optional<Thread> admit(ServerConnection connection, String name) {
+        if (connections.size() >= limits.connectionsMax()) {
+            connection.rejectOverLimit(limits.connectionsMax());
             return Optional.empty();
         }
         connections.add(connection);

@@ -3,6 +3,7 @@ package swarm.http;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.SocketTimeoutException;
+import java.util.List;
 import java.util.Optional;
 
 /// A client's connection at the server. Reads one request after another and passes each to the
@@ -19,14 +20,16 @@ final class ServerConnection implements Runnable {
 
     private final HttpServer server;
     private final HttpConnection connection;
+    private final List<StreamLimit> streamLimits;
     /// True while a request is being served. Guarded by this.
     private boolean busy;
     /// True after the server has closed the connection. Guarded by this.
     private boolean closed;
 
-    ServerConnection(HttpServer server, HttpConnection connection) {
+    ServerConnection(HttpServer server, HttpConnection connection, List<StreamLimit> streamLimits) {
         this.server = server;
         this.connection = connection;
+        this.streamLimits = streamLimits;
     }
 
     @Override
@@ -90,7 +93,8 @@ final class ServerConnection implements Runnable {
                 throw new SocketTimeoutException("timed out");
             }
             return request.isEmpty() ? Optional.empty()
-                    : Optional.of(new Exchange(connection, request.get(), server));
+                    : Optional.of(new Exchange(connection, request.get(), server.limits,
+                            server.running, this::onResponseBegun));
         } catch (HttpException e) {
             refuse(e.status(), e.getMessage());
         } catch (SocketTimeoutException e) {
@@ -106,6 +110,8 @@ final class ServerConnection implements Runnable {
             more = exchange.finish();
         } catch (Exception e) {
             explain(exchange, e);
+        } finally {
+            streamLimits.forEach(limit -> limit.onEnded(this));
         }
         if (exchange.requestRead()) {
             return more;
@@ -114,6 +120,12 @@ final class ServerConnection implements Runnable {
         exchange.awaitBackground();
         discard();
         return false;
+    }
+
+    private void onResponseBegun() throws IOException {
+        for (StreamLimit limit : streamLimits) {
+            limit.onBegun(this);
+        }
     }
 
     private void explain(Exchange exchange, Exception e) throws IOException {
@@ -134,17 +146,20 @@ final class ServerConnection implements Runnable {
     /// Refuses a connection over the limit. Runs on the accepting thread, which must not wait.
     void rejectOverLimit(int limit) {
         try (connection) {
-            new Exchange(connection, UNREAD, server).fail(503,
-                    "too many connections: the limit is " + limit);
+            unread().fail(503, "too many connections: the limit is " + limit);
         } catch (IOException e) {
             server.report(e);
         }
     }
 
     private void refuse(int status, String message) throws IOException {
-        new Exchange(connection, UNREAD, server).fail(status, message);
+        unread().fail(status, message);
         closeGracefully();
         discard();
+    }
+
+    private Exchange unread() throws IOException {
+        return new Exchange(connection, UNREAD, server.limits, false, () -> { });
     }
 
     private void closeGracefully() throws IOException {

@@ -1,7 +1,7 @@
 package swarm.http;
 
 /// The limits of a server for its clients:
-/// - `connectionsMax`: concurrent connections.
+/// - `connectionsMax`: concurrent connections. Streams get nine tenths of them.
 /// - `idleMs`: time between two requests on a connection.
 /// - `headMs`: time from the first to the last byte of a head.
 /// - `bodyMs`: time for a body that the handler reads as a whole.

@@ -21,8 +21,8 @@ public final class SingleRequest {
             if (request.isEmpty()) {
                 return;
             }
-            Exchange exchange =
-                    new Exchange(connection, request.get(), ServerLimits.STANDARD, false);
+            Exchange exchange = new Exchange(connection, request.get(), ServerLimits.STANDARD,
+                    false, () -> { });
             try {
                 handler.handle(exchange);
                 exchange.finish();
