@@ -181,7 +181,8 @@ final class TaskMachine {
             case EngineAnswer.Described _, EngineAnswer.Listed _, EngineAnswer.Ended _,
                     EngineAnswer.Volumes _ -> { }
         }
-        if (!(answer instanceof EngineAnswer.Failed)) {
+        // An inspection follows each failure, and does not show that the call will succeed.
+        if (!(answer instanceof EngineAnswer.Failed || made instanceof EngineCall.Inspect)) {
             backoff.succeeded();
         }
     }
