@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.util.Arrays;
 import java.util.List;
@@ -148,7 +149,7 @@ final class LogCommand {
     }
 
     /// Converts `--since` to seconds: a duration before now, a number of seconds, or a time, which
-    /// is in UTC unless it has another zone.
+    /// is local unless it has a zone, as in Docker's client.
     private String seconds(String since) throws CommandException {
         if (since.matches("\\d+")) {
             return since;
@@ -163,8 +164,9 @@ final class LogCommand {
     }
 
     /// Parses a date, which may be followed by a time and a zone.
-    private static Instant time(String text) {
+    private Instant time(String text) {
         String time = text.contains(":") ? text.replace(' ', 'T') : text + "T00:00";
-        return OffsetDateTime.parse(time.matches(".*T.*[Z+-].*") ? time : time + "Z").toInstant();
+        return time.matches(".*T.*[Z+-].*") ? OffsetDateTime.parse(time).toInstant()
+                : LocalDateTime.parse(time).atZone(context.environment.zone()).toInstant();
     }
 }

@@ -115,10 +115,12 @@ class InputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2026-01-01", "2026-01-01 00:00", "2026-01-01T02:00:00+02:00"})
+    @ValueSource(strings = {"2026-01-01", "2026-01-01 00:00", "2026-01-01T01:00:00+02:00",
+            "2025-12-31T23:00Z"})
     void timesAreReadAsPeopleWriteThem(String time) {
+        world.variables.put("TZ", "Europe/Berlin");
         world.run("service", "logs", "--since", time, "web");
-        assertTrue(world.events.toString().contains("since=1767225600&"), world.err::toString);
+        assertTrue(world.events.toString().contains("since=1767222000&"), world.err::toString);
     }
 
     @Test

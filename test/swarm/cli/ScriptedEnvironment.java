@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -286,6 +287,11 @@ final class ScriptedEnvironment implements Environment {
     @Override
     public Instant now() {
         return time;
+    }
+
+    @Override
+    public ZoneId zone() {
+        return ZoneId.of(variables.getOrDefault("TZ", "UTC"));
     }
 
     @Override

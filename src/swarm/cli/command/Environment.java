@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -86,6 +87,9 @@ public interface Environment extends Api {
     String env(String name);
 
     Instant now();
+
+    /// Returns the user's time zone.
+    ZoneId zone();
 
     void pause(long ms);
 
