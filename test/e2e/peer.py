@@ -35,7 +35,7 @@ def serve(port):
 
 
 def udp(host, port, size):
-    client = socket.socket(type=socket.SOCK_DGRAM)
+    client = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, socket.SOCK_DGRAM)
     client.settimeout(2)
     client.connect((host, int(port)))
     client.send(b"x" * int(size))

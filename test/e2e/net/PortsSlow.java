@@ -58,6 +58,29 @@ class PortsSlow extends PortHosts {
                 "for i in $(seq 9); do wget -q -O - http://web/; done").ok().lines()).size());
     }
 
+    /// The rule is that of an engine without docker-proxy.
+    @Order(2)
+    @Test void ipv6ClientAppearsWithTheNodesAddressInTheTunnel() throws IOException {
+        String rule = " POSTROUTING -o br-vx+ -m addrtype --src-type LOCAL -j MASQUERADE";
+        net.sh(1, "iptables -t nat -A" + rule);
+        connectByIpv6();
+        String node = net.sh(1, "ip -4 -o addr show swarm0 | grep -o '240[0-9.]*'");
+        assertEquals(node, TrafficLab.seenAs(lab.client, "[fd00:77::2]:9080"));
+        for (int task = 0; task < HOSTS; task++) {
+            assertEquals(node, TrafficLab.seenAs(lab.client, "[fd00:77::2]:8080"));
+            assertEquals(node, TestNetwork.sh(lab.client,
+                    TrafficLab.PEER + "udp fd00:77::2 8082 40").ok().text());
+        }
+        net.sh(1, "iptables -t nat -D" + rule);
+        String gateway = lab.exec(1, "echo", "ip route | awk '/^default/ {print $3}'").ok().text();
+        assertEquals(gateway, TrafficLab.seenAs(net.on(1), "[::1]:9080"), "a client on loopback");
+    }
+
+    private static void connectByIpv6() throws IOException {
+        net.sh(1, "ip addr replace fd00:77::2/64 dev eth0 nodad");
+        TestNetwork.sh(lab.client, "ip addr replace fd00:77::200/64 dev eth0 nodad").ok();
+    }
+
     @Order(3)
     @Test void strangersReachOnlyThePublishedPorts() throws IOException {
         net.sh(1, "iptables -P INPUT ACCEPT");
@@ -133,6 +156,12 @@ class PortsSlow extends PortHosts {
         assertEquals("", TrafficLab.seenAs(lab.client, "10.77.0.1:8080"));
         Lab.await("the proxy answers", () ->
                 !TrafficLab.seenAs(net.on(0), "127.0.0.1:8080").isEmpty());
+        connectByIpv6();
+        Lab.await("the second host has switched too",
+                () -> !net.sh(1, "iptables-save").contains("8080"));
+        for (int task = 0; task < HOSTS; task++) {
+            assertEquals("10.77.0.2", TrafficLab.seenAs(lab.client, "[fd00:77::2]:8080"));
+        }
         cluster.node(0).swarm("update", "--port-forwarding", "kernel").ok();
         lab.awaitClientSeen("10.77.0.1:8080");
         cluster.node(2).swarm("leave").ok();

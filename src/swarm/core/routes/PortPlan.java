@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
+import swarm.core.model.Entrance;
 import swarm.core.model.IpAddress;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
@@ -37,6 +39,16 @@ record PortPlan(NodeId node, Optional<Peer> self, Optional<DataPath> path,
         }
         return backend.at(isTunnelled(backend) ? peer(backend).orElseThrow()
                 .calledBy(self.orElseThrow().number()) : address(backend), PortConfig::targetPort);
+    }
+
+    /// Returns the entrances of this node's containers.
+    SortedMap<TaskId, Entrance> entrances() {
+        TreeMap<TaskId, Entrance> entrances = new TreeMap<>();
+        local.forEach((id, task) -> entrances.put(id, new Entrance(
+                Stream.concat(self.map(own -> own.calledBy(0)).stream(),
+                        Stream.of(task.addresses().host())).filter(PortPlan::isRoutable).toList(),
+                task.ports().stream().filter(port -> !port.onHost()).toList())));
+        return entrances;
     }
 
     /// Whether a task on another node is reached through the tunnel. Otherwise it is reached at the

@@ -2,7 +2,9 @@ package swarm.core.routes;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import swarm.core.model.Backend;
+import swarm.core.model.Entrance;
 import swarm.core.model.Peer;
 import swarm.core.model.TaskId;
 import swarm.core.store.SharedMap;
@@ -11,8 +13,8 @@ import swarm.core.store.SharedMap;
 public sealed interface RouteOutput {
     /// Open exactly the published ports of these tasks, and have the proxy forward them there.
     /// With `kernelOnly` it refuses the clients that the kernel is to forward.
-    record SetPorts(SharedMap<TaskId, Backend> byTask, boolean kernelOnly)
-            implements RouteOutput { }
+    record SetPorts(SharedMap<TaskId, Backend> byTask, SortedMap<TaskId, Entrance> entrances,
+            boolean kernelOnly) implements RouteOutput { }
 
     /// Configure the kernel according to these tables, and then save `known`. Then end the
     /// connections to tasks that are gone, unless `live` is empty.

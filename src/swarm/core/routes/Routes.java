@@ -254,9 +254,10 @@ public final class Routes {
         if (portsDue) {
             watchDue = true;
             kernelOnly = isForwarding() && (kernelOnly || ports.forProxy().isEmpty());
-            ports.plan(new PortPlan(node, isTunnelled() ? self() : Optional.empty(), path,
-                    known.peers(), local, paths));
-            out.add(new RouteOutput.SetPorts(ports.forProxy(), kernelOnly));
+            PortPlan plan = new PortPlan(node, isTunnelled() ? self() : Optional.empty(), path,
+                    known.peers(), local, paths);
+            ports.plan(plan);
+            out.add(new RouteOutput.SetPorts(ports.forProxy(), plan.entrances(), kernelOnly));
         }
         if (known.port() > 0 && (portsDue || tablesDue || tunnelUntil > 0 && now >= tunnelUntil)) {
             out.add(setRoutes(tables(now)));

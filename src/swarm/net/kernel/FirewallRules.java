@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import swarm.core.model.Network;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
 import swarm.core.model.TaskNetwork;
 import swarm.core.routes.NetworkTable;
 import swarm.net.dns.DnsServer;
@@ -134,6 +135,8 @@ record FirewallRules(Network network, long port, boolean closed, List<NodeId> lo
                         + network.gateway()).toList());
         // Every node has the gateway's address, so a reply to that would not come back.
         sources.add("-s " + network.subnet() + " " + SharedSubnets.IS_UNMARKED + " -j ACCEPT");
+        // An engine without docker-proxy would give the proxy's clients the gateway's address.
+        sources.add("-s " + Peer.PAIRS + " -j ACCEPT");
         return sources;
     }
 

@@ -241,6 +241,9 @@ final class PortRules {
         rules.enter("nat", "OUTPUT", TO_HOST, OWNER);
         List<String> chain = rules.enter("nat", "PREROUTING", TO_HOST, OWNER);
         chain.add("-i " + TUNNEL + " -g " + OWNER + "-TASKS");
+        // The proxy dials the entrance of a local task.
+        String own = self().calledBy(0);
+        chain.add("-s " + own + " -d " + own + " -j " + OWNER + "-TASKS");
         // The kernel refuses such a packet only after it has translated the address.
         chain.add("-d " + LOOPBACK + " -m addrtype ! --src-type LOCAL -j RETURN");
         blocks.forEach(block -> chain.add(block.jump()));

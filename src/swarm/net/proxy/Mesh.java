@@ -6,11 +6,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import swarm.core.model.Backend;
+import swarm.core.model.Entrance;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Problem;
 import swarm.core.model.Subnet;
@@ -45,6 +47,11 @@ public final class Mesh implements AutoCloseable {
     /// called on the proxy's thread, at most once a second.
     public void onMissingRule(Runnable repair) {
         proxy.repair = repair;
+    }
+
+    /// Sets the entrances of this node's containers, for the clients that are not on loopback.
+    public void setEntrances(SortedMap<TaskId, Entrance> entrances) {
+        proxy.entrances = entrances;
     }
 
     /// Opens exactly the ports of these backends, and forwards them there. See [PublishedPort] for

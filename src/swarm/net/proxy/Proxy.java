@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channel;
 import java.nio.channels.SelectableChannel;
@@ -15,10 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import swarm.core.model.Entrance;
 import swarm.core.model.Problem;
+import swarm.core.model.TaskId;
 import swarm.runtime.Time;
 
 /// Binds published ports and forwards their traffic to tasks. One thread serves all ports and
@@ -49,6 +53,8 @@ public final class Proxy implements AutoCloseable {
     final UdpProxy udp;
     /// Data on its way from one socket to another. The proxy has no other direct memory.
     final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    /// See [Mesh#setEntrances]. Replaced, never changed.
+    volatile SortedMap<TaskId, Entrance> entrances = new TreeMap<>();
     /// See [Mesh#onMissingRule].
     volatile Runnable repair = () -> { };
     /// When that was called last, in monotonic ms.
@@ -224,6 +230,23 @@ public final class Proxy implements AutoCloseable {
             repair.run();
         }
         return admitted;
+    }
+
+    /// Returns the address to dial for a client: the task's entrance, or else its own address. An
+    /// entrance counts only while the host has its address, because the tunnel may be missing.
+    ///
+    /// A socket that was bound to choose its source would hold its port for all destinations, so
+    /// many short connections would use up the host's ports.
+    InetSocketAddress destination(Target target, String protocol, InetAddress client) {
+        Entrance entrance = entrances.get(target.id());
+        if (entrance == null || client.isLoopbackAddress()) {
+            return target.address();
+        }
+        Optional<InetAddress> address = entrance.addresses().stream().map(InetAddress::ofLiteral)
+                .filter(addresses.all()::contains).findFirst();
+        Optional<Long> port = entrance.portTo(protocol, target.address().getPort());
+        return address.isEmpty() || port.isEmpty() ? target.address()
+                : new InetSocketAddress(address.get(), Math.toIntExact(port.get()));
     }
 
     /// Has the thread call `handler` whenever the socket is ready for one of the operations.

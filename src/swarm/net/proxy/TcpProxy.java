@@ -1,6 +1,7 @@
 package swarm.net.proxy;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.channels.SelectionKey;
@@ -113,7 +114,8 @@ final class TcpProxy {
         try {
             proxy.register(attempt.task(), SelectionKey.OP_CONNECT, _ -> onConnectable(attempt));
             attempts.add(attempt);
-            if (attempt.task().connect(attempt.target().address())) {
+            InetAddress client = attempt.client().socket().socket().getInetAddress();
+            if (attempt.task().connect(proxy.destination(attempt.target(), "tcp", client))) {
                 onConnectable(attempt);
             }
             return true;

@@ -98,7 +98,8 @@ final class UdpProxy {
         touch(session, source);
         try {
             proxy.register(session.task, SelectionKey.OP_READ, _ -> onReplies(session));
-            session.task.connect(session.target.address());
+            session.task.connect(
+                    proxy.destination(session.target, "udp", source.address().getAddress()));
             send(session, source);
         } catch (IOException e) {
             fail(session, e);

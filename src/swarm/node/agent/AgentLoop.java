@@ -278,8 +278,10 @@ public final class AgentLoop implements AutoCloseable {
 
     private void perform(RouteOutput output) {
         switch (output) {
-            case RouteOutput.SetPorts set -> node.traffic().mesh.set(set.byTask(),
-                    set.kernelOnly());
+            case RouteOutput.SetPorts set -> {
+                node.traffic().mesh.setEntrances(set.entrances());
+                node.traffic().mesh.set(set.byTask(), set.kernelOnly());
+            }
             case RouteOutput.SetRoutes set -> node.traffic().set(set);
             case RouteOutput.SaveNumbers save -> node.traffic().save(save.saved());
             case RouteOutput.Probe probe ->

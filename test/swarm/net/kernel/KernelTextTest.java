@@ -105,7 +105,8 @@ final class KernelTextTest {
                 "-m statistic --mode nth --packet 0 --every 2 -j DNAT --to-destination 10.0.1.12",
                 "-j DNAT --to-destination 10.0.1.11"), rules.rules("nat", "SWARM-4097-0a000102"));
         assertEquals(List.of("-s 10.0.1.11 -d 10.0.1.11 -j SNAT --to-source 10.0.1.1",
-                "-s 10.0.1.0/24 -m connmark ! --mark 0x53000100 -j ACCEPT"),
+                "-s 10.0.1.0/24 -m connmark ! --mark 0x53000100 -j ACCEPT",
+                "-s 240.0.0.0/8 -j ACCEPT"),
                 rules.rules("nat", "SWARM-4097-SELF"));
     }
 
