@@ -3,6 +3,7 @@
     serve PORT               answers each datagram with its sender's address, at the same size
     udp HOST PORT SIZE       sends a datagram and prints the answer
     echo HOST PORT SIZE      sends that many bytes to a server that returns them; prints "whole"
+    stray HOST PORT          like echo, but sends a segment beyond the window in between
     load PORT HOST...        requests pages at PORT and keeps connections to PORT + 1 busy, until
                              the input ends; prints "begun", and at the end the failures
     knock PORT HOST...       requests a page of each host 20 times a second, until the input ends;
@@ -16,6 +17,7 @@
 import itertools
 import select
 import socket
+import struct
 import subprocess
 import sys
 import threading
@@ -58,6 +60,29 @@ def connect(host, port):
 
 def echo(host, port, size):
     exchange(connect(host, int(port)), (TEXT * int(size))[:int(size)])
+    print("whole")
+
+
+def stray(host, port):
+    connection = connect(host, int(port))
+    exchange(connection, TEXT)
+    repair, repair_queue, queue_seq = 19, 20, 21    # <linux/tcp.h>
+    connection.setsockopt(socket.SOL_TCP, repair, 1)
+    numbers = []
+    for queue in 2, 1:    # the next byte to send, and the next to receive
+        connection.setsockopt(socket.SOL_TCP, repair_queue, queue)
+        numbers.append(connection.getsockopt(socket.SOL_TCP, queue_seq))
+    connection.setsockopt(socket.SOL_TCP, repair, -1)
+    own, own_port = connection.getsockname()
+    segment = struct.pack("!HHIIBBH4x", own_port, int(port), (numbers[0] + 10**8) % 2**32,
+                          numbers[1] % 2**32, 5 << 4, 0x10, 500) + TEXT
+    summed = (socket.inet_aton(own) + socket.inet_aton(host)
+              + struct.pack("!HH", socket.SOL_TCP, len(segment)) + segment)
+    checksum = struct.pack("!H", -int.from_bytes(summed, "big") % 0xFFFF)
+    with socket.socket(type=socket.SOCK_RAW, proto=socket.SOL_TCP) as raw:
+        raw.sendto(segment[:16] + checksum + segment[18:], (host, 0))
+    for _ in range(2):
+        exchange(connection, TEXT)
     print("whole")
 
 

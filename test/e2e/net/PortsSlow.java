@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import e2e.CommandResult;
 import e2e.Lab;
 import e2e.TestEngine;
 import e2e.TestNetwork;
@@ -79,6 +80,18 @@ class PortsSlow extends PortHosts {
     private static void connectByIpv6() throws IOException {
         net.sh(1, "ip addr replace fd00:77::2/64 dev eth0 nodad");
         TestNetwork.sh(lab.client, "ip addr replace fd00:77::200/64 dev eth0 nodad").ok();
+    }
+
+    /// A segment that is not translated reaches the host itself, which answers with a reset.
+    @Order(2)
+    @Test void connectionSurvivesASegmentBeyondTheWindow() throws IOException {
+        for (int host = 0; host < 2; host++) {
+            net.sh(host, "iptables -P INPUT ACCEPT");
+            CommandResult sent = TestNetwork.sh(lab.client,
+                    TrafficLab.PEER + "stray " + net.address(host) + " 8081");
+            net.sh(host, "iptables -P INPUT DROP");
+            assertEquals("whole", sent.ok().text());
+        }
     }
 
     @Order(3)

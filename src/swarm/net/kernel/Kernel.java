@@ -116,6 +116,9 @@ final class Kernel implements AutoCloseable {
             boolean accepted = firewall.commit(failures);
             attract(pass);
             if (pass.readsDevices()) {
+                if (needsKernel(tables)) {
+                    Netfilter.OF_HOST.translateStraySegments();
+                }
                 lacking = findLacking(pass);
             }
             last = failures.isEmpty() ? Optional.of(new Applied(tables, pass.interfaces()))

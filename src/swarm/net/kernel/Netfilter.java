@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import swarm.core.model.Problem;
 
 /// Finds what the kernel's packet filter lacks: a module, forwarding, or room for connections.
+/// Also sets how it tracks these.
 ///
 /// @param root the directory that has `proc` and `sys`
 record Netfilter(Path root) {
@@ -18,6 +19,7 @@ record Netfilter(Path root) {
     private static final String PACKAGE = "RHEL has it in the package kernel-modules-extra";
     private static final String IP_FORWARD = "net/ipv4/ip_forward";
     private static final String CONNECTIONS_MAX = "net/netfilter/nf_conntrack_max";
+    private static final String LIBERAL = "net/netfilter/nf_conntrack_tcp_be_liberal";
     /// The words of iptables for a match or a target that the kernel does not have.
     private static final Pattern NO_MODULE =
             Pattern.compile("missing kernel module|Couldn't load match");
@@ -29,6 +31,18 @@ record Netfilter(Path root) {
     boolean filtersBridges() {
         return Files.exists(root.resolve("proc/sys/net/bridge"))
                 || Files.exists(root.resolve("sys/module/br_netfilter"));
+    }
+
+    /// Has TCP segments beyond the window translated like the others. By default they count as
+    /// invalid and keep their addresses, so their receiver resets the connection.
+    void translateStraySegments() {
+        try {
+            if (setting(LIBERAL) == 0) {
+                Files.writeString(root.resolve("proc/sys", LIBERAL), "1");
+            }
+        } catch (IOException readOnly) {
+            // A container may forbid it. Such segments are rare, and all else works.
+        }
     }
 
     /// Returns why connections fail, or [#NONE]. Each interface in `own` has to forward packets,
