@@ -27,8 +27,9 @@ import swarm.runtime.HostInterface;
 /// 127.0.0.11, which forwards to this one what it does not know. The source address is the
 /// container's; other hosts get no reply. Names outside the swarm are forwarded by [Resolver].
 ///
-/// Threads: one for datagrams, which answers the swarm's names itself, and one that accepts. Each
-/// connection and each forwarded datagram has a thread, within the limits of [QuerySlots].
+/// Threads: each connection and each forwarded datagram has a virtual thread, within the limits of
+/// [QuerySlots], and another one accepts. A platform thread receives the datagrams and answers the
+/// swarm's names, so that these never wait in the queue of the virtual threads.
 public final class DnsServer implements AutoCloseable {
     /// Firewall rules send port 53 here, so that no other DNS server of the host is in the way. The
     /// number is fixed: when a daemon of a test lab ends, another one on the machine takes over.
@@ -42,6 +43,9 @@ public final class DnsServer implements AutoCloseable {
     private static final int CONNECTION_SLOTS = 4;
     /// A burst of one client's connections must not fill the queue, which all share.
     private static final int BACKLOG = 4_096;
+    /// Holds the datagrams that arrive while a busy host does not run the thread. The kernel grants
+    /// at most `net.core.rmem_max`.
+    private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
     private static final long PAUSE_NANOS = 1_000_000_000;
 
     /// Set when the query of a [DnsProbe] has come through the bridge; reset by the probe.
@@ -82,8 +86,9 @@ public final class DnsServer implements AutoCloseable {
             if (udp.isEmpty()) {
                 DatagramSocket socket = new DatagramSocket(new InetSocketAddress(address, PORT));
                 udp = Optional.of(socket);
+                socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
                 byte[] buffer = new byte[DnsMessage.EDNS_BYTES_MAX];
-                Thread.ofVirtual().name("dns-udp")
+                Thread.ofPlatform().daemon().name("dns-udp")
                         .start(() -> repeat(socket::isClosed, () -> receive(socket, buffer)));
             }
             if (tcp.isEmpty()) {
@@ -114,12 +119,11 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /// Repeats a step until its socket is closed. After a failure it waits, because the cause may
-    /// last: the daemon may be out of sockets. It yields, because a flood never lets it block.
+    /// last: the daemon may be out of sockets.
     private void repeat(BooleanSupplier closed, Step step) {
         while (!closed.getAsBoolean()) {
             try {
                 step.run();
-                Thread.yield();
             } catch (IOException | InterruptedException e) {
                 if (!closed.getAsBoolean()) {
                     log.accept("the DNS server at " + address.getHostAddress() + " failed: "
@@ -162,6 +166,8 @@ public final class DnsServer implements AutoCloseable {
                 || !begin(client, CONNECTION_SLOTS, () -> serve(connection, client))) {
             connection.close();
         }
+        // A flood would never let this virtual thread block.
+        Thread.yield();
     }
 
     /// Answers on a thread of its own and returns true, unless the client has its share of slots.
