@@ -67,8 +67,8 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
     /// whether the kernel lacked either.
     boolean write() throws IOException {
         StringBuilder commands = new StringBuilder();
-        outdated.forEach(to -> commands.append("route del " + to + " table " + MARK + "\n"));
-        routes.forEach((to, hop) -> commands.append("route replace " + to + " table " + MARK
+        outdated.forEach(to -> commands.append("route del " + inOurTable(to) + "\n"));
+        routes.forEach((to, hop) -> commands.append("route replace " + inOurTable(to)
                 + " proto kernel " + hop + (hop.startsWith("via ") ? " onlink\n" : "\n")));
         Command.batch("ip", written ? "" : commands.toString())
                 .orFail("cannot copy the routes of this machine");
@@ -79,6 +79,11 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
             }
         }
         return lacked;
+    }
+
+    /// `ip` would take `default` for an IPv6 route if its next hop has an IPv6 address.
+    private static String inOurTable(String destination) {
+        return destination.replace("default", "0.0.0.0/0") + " table " + MARK;
     }
 
     private static boolean isStrict(String device) throws IOException {

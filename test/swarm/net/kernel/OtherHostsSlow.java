@@ -1,0 +1,111 @@
+package swarm.net.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.TestEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sim.TestObjects;
+import swarm.core.model.NodeId;
+import swarm.core.model.Peer;
+import swarm.core.model.Problem;
+import swarm.core.routes.NetworkTable;
+import swarm.core.routes.RouteTables;
+
+/// The kernel of hosts with unusual programs, routes and limits. Each test runs `main` in a new
+/// network namespace, which has `eth0` and the bridge of one network.
+class OtherHostsSlow {
+    private static final String HOST = """
+            echo 1 >/proc/sys/net/ipv4/ip_forward; ip link set lo up
+            ip link add eth0 up type veth peer name lan; ip link set lan up
+            ip addr add 10.77.0.1/24 dev eth0
+            ip link add br-vx4097 up type bridge; ip addr add 10.0.1.1/24 dev br-vx4097
+            """;
+    /// A step that applies the tables of two nodes with one published port.
+    private static final String CHECK = "ports 1";
+    private static final String FINE = "no problem";
+
+    @TempDir
+    Path dir;
+
+    @Test void defaultRouteWithAnIpv6NextHopIsCopiedOnce() throws IOException {
+        assertEquals(List.of(FINE, FINE, "default via inet6 fe80::1 dev eth0"),
+                play("ip -4 route add default via inet6 fe80::1 dev eth0", CHECK, CHECK,
+                        "ip -4 route show table 0x53000100 | cut -d ' ' -f 1-6"));
+    }
+
+    /// Puts a script in the place of a program. Its PATH has the real one.
+    private void replace(String program, String script) throws IOException {
+        Path file = Files.writeString(dir.resolve(program),
+                "#!/bin/sh\nPATH='" + System.getenv("PATH") + "'\n" + script);
+        assertTrue(file.toFile().setExecutable(true));
+    }
+
+    /// Returns the output of `main`. The host is an unprivileged container.
+    private List<String> play(String... steps) throws IOException {
+        TestEngine.need("own".equals(System.getenv("SWARM_TEST_WORLD")),
+                "namespaces are made in a world of the tests' own (root, unshare)");
+        List<String> command = new ArrayList<>(List.of("unshare", "--map-root-user", "--net",
+                "sh", "-ec", HOST + "exec \"$@\"", "sh",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+                OtherHostsSlow.class.getName()));
+        command.addAll(List.of(steps));
+        return CommandResult.run(Map.of("PATH", dir + ":" + System.getenv("PATH")), command).ok()
+                .lines();
+    }
+
+    /// Takes the steps. One that names tables has them checked, and prints the log and the
+    /// problem. Any other step is a script.
+    public static void main(String[] steps) throws IOException {
+        TreeSet<String> bound = new TreeSet<>();
+        try (Kernel kernel = new Kernel(() -> bound, System.out::println, _ -> { })) {
+            for (String step : steps) {
+                Optional<RouteTables> tables = tables(step.split(" "));
+                if (tables.isPresent()) {
+                    tables.get().forwarding().ifPresent(
+                            its -> its.ports().forEach(port -> bound.add(port.name())));
+                    kernel.checkNext();
+                    Problem problem = kernel.apply(tables.get(), Pass.Mode.DEVICES);
+                    System.out.println(problem.cause().isEmpty() ? FINE : problem.text());
+                } else {
+                    System.out.print(CommandResult.run("sh", "-ec", step).ok().out());
+                }
+            }
+        }
+    }
+
+    private static Optional<RouteTables> tables(String[] words) {
+        return switch (words[0]) {
+            case "ports" -> Optional.of(withPorts(Integer.parseInt(words[1])));
+            default -> Optional.empty();
+        };
+    }
+
+    /// Returns the tables of the first of two nodes. The tasks of the ports are on the second.
+    private static RouteTables withPorts(int count) {
+        TreeMap<NodeId, Peer> peers = new TreeMap<>();
+        List.of(TestObjects.peer(1, false), TestObjects.peer(2, false))
+                .forEach(peer -> peers.put(peer.node(), peer));
+        List<RouteTables.Port> ports = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            ports.add(new RouteTables.Port(8_000 + i, "tcp", Optional.empty(), List.of(
+                    new RouteTables.Destination(peers.lastKey(), 40_000 + i, Optional.empty()))));
+        }
+        return new RouteTables(peers.firstKey(), 4_789, true, peers,
+                Optional.of(new RouteTables.Forwarding(ports, List.of(), List.of(), List.of(),
+                        RouteTables.Probes.ANSWER, List.of(), List.of())),
+                List.of(NetworkTable.of(TestObjects.network("front", 1, false), List.of())));
+    }
+}
