@@ -24,9 +24,10 @@ final class Mtu {
             return;
         }
         TreeMap<String, String> processes = new TreeMap<>();
+        // Since util-linux 2.42, a namespace whose process has ended is listed without a PID.
         Command.output("lsns", "-n", "-t", "net", "-o", "NETNSID,PID").lines()
-                .map(line -> line.strip().split(" +"))
-                .forEach(words -> processes.put(words[0], words[words.length - 1]));
+                .map(line -> line.strip().split(" +")).filter(words -> words.length == 2)
+                .forEach(words -> processes.put(words[0], words[1]));
         StringBuilder commands = new StringBuilder();
         for (String name : others) {
             Matcher peer = PEER.matcher(interfaces.link(name));

@@ -27,7 +27,7 @@ import swarm.core.routes.RouteTables;
 /// network namespace, which has `eth0` and the bridge of one network.
 class OtherHostsSlow {
     private static final String HOST = """
-            echo 1 >/proc/sys/net/ipv4/ip_forward; ip link set lo up
+            mount -t tmpfs run /run; echo 1 >/proc/sys/net/ipv4/ip_forward; ip link set lo up
             ip link add eth0 up type veth peer name lan; ip link set lan up
             ip addr add 10.77.0.1/24 dev eth0
             ip link add br-vx4097 up type bridge; ip addr add 10.0.1.1/24 dev br-vx4097
@@ -45,6 +45,19 @@ class OtherHostsSlow {
                         "ip -4 route show table 0x53000100 | cut -d ' ' -f 1-6"));
     }
 
+    /// That is how util-linux 2.42 lists it. Process 2 would be a thread of the host's kernel.
+    @Test void namespaceWithoutAProcessIsNotEntered() throws IOException {
+        replace("lsns", "echo '         2        '; echo '         3 4711'");
+        replace("nsenter", "echo \"$1 $2\" >>\"$0.calls\"");
+        assertEquals(List.of(FINE, "--target 4711"), play("""
+                for id in 2 3; do
+                    ip netns add task$id; ip netns set task$id $id
+                    ip link add veth$id master br-vx4097 type veth peer name eth0 netns task$id
+                done
+                mount -t tmpfs unnamed /run/netns
+                """, CHECK, "cat " + dir + "/nsenter.calls"));
+    }
+
     /// Puts a script in the place of a program. Its PATH has the real one.
     private void replace(String program, String script) throws IOException {
         Path file = Files.writeString(dir.resolve(program),
@@ -57,7 +70,7 @@ class OtherHostsSlow {
         TestEngine.need("own".equals(System.getenv("SWARM_TEST_WORLD")),
                 "namespaces are made in a world of the tests' own (root, unshare)");
         List<String> command = new ArrayList<>(List.of("unshare", "--map-root-user", "--net",
-                "sh", "-ec", HOST + "exec \"$@\"", "sh",
+                "--mount", "sh", "-ec", HOST + "exec \"$@\"", "sh",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
                 OtherHostsSlow.class.getName()));
