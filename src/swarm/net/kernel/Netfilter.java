@@ -23,6 +23,9 @@ record Netfilter(Path root) {
     /// The words of iptables for a match or a target that the kernel does not have.
     private static final Pattern NO_MODULE =
             Pattern.compile("missing kernel module|Couldn't load match");
+    /// A send buffer for about 20,000 rules. In a user namespace, iptables-nft cannot enlarge the
+    /// default one, which has to hold a whole transaction.
+    private static final long TRANSACTION_BYTES = 8 << 20;
     /// The kernel evicts entries from a full table, so a sample seldom finds it quite full.
     private static final long FULL_PERCENT = 90;
 
@@ -102,9 +105,20 @@ record Netfilter(Path root) {
         }
     }
 
-    /// Returns a failure of iptables, with the remedy if the cause is a missing module.
+    /// Returns the failure of a program, with the remedy if the cause is something that the kernel
+    /// lacks.
     static Problem withRemedy(String failure) {
-        return Problem.Kind.NETWORKS.of(failure).withRemedy(
-                NO_MODULE.matcher(failure).find() ? "Install the module (" + PACKAGE + ")." : "");
+        return Problem.Kind.NETWORKS.of(failure).withRemedy(remedy(failure));
+    }
+
+    private static String remedy(String failure) {
+        if (NO_MODULE.matcher(failure).find()) {
+            return "Install the module (" + PACKAGE + ").";
+        }
+        if (failure.contains("Message too long")) {
+            return "Run `sysctl -w net.core.wmem_default=" + TRANSACTION_BYTES + "` on the "
+                    + "container's host, and set the same in its /etc/sysctl.d.";
+        }
+        return "";
     }
 }

@@ -35,6 +35,8 @@ class OtherHostsSlow {
     /// A step that applies the tables of two nodes with one published port.
     private static final String CHECK = "ports 1";
     private static final String FINE = "no problem";
+    /// Less than the rules of a published port take in a transaction.
+    private static final long BYTES_OF_A_PORT_MIN = 400;
 
     @TempDir
     Path dir;
@@ -56,6 +58,16 @@ class OtherHostsSlow {
                 done
                 mount -t tmpfs unnamed /run/netns
                 """, CHECK, "cat " + dir + "/nsenter.calls"));
+    }
+
+    /// Without privileges, iptables-nft cannot enlarge the buffer for its transaction.
+    @Test void transactionThatExceedsTheSendBufferNamesTheSetting() throws IOException {
+        replace("iptables-restore", "exec iptables-nft-restore \"$@\"");
+        long bytes = Long.parseLong(
+                Files.readAllLines(Path.of("/proc/sys/net/core/wmem_default")).getFirst());
+        String problem = play("ports " + bytes / BYTES_OF_A_PORT_MIN).getLast();
+        assertTrue(problem.matches(".*Message too long.*`sysctl -w net.core.wmem_default=\\d+` on "
+                + "the container's host.*"), problem);
     }
 
     /// Puts a script in the place of a program. Its PATH has the real one.
