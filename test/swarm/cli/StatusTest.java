@@ -219,6 +219,17 @@ class StatusTest extends StatusFixture {
     }
 
     @Test
+    void nodeThatCannotHaveTheTunnelExplainsItsOwnUnansweredProbes() {
+        have(3, 0);
+        type(nodes, 1, Problem.Kind.TUNNEL.of("no vxlan"),
+                Problem.Kind.TUNNEL.about("node1", "cannot reach node1"));
+        failTunnels(1, 2);
+        assertTrue(shown().contains("1 problem ! node2: no vxlan"), this::shown);
+        failTunnels(3, 1, 2);
+        assertTrue(shown().contains("! node3 cannot reach node1"), this::shown);
+    }
+
+    @Test
     void onlyReadyNodesAreProposedAsManagers() {
         have(1, 3);
         lose(2, "down", "heartbeat failure");

@@ -57,7 +57,18 @@ final class Causes {
             left.removeIf(found -> (everywhere || found.ends().anyMatch(nodes::contains))
                     && Stream.of(row.consequences).anyMatch(found.problem()::is));
         }
+        List<String> withoutTunnel =
+                all.stream().filter(Causes::lacksTunnel).map(Finding::node).toList();
+        left.removeIf(found -> found.problem().is(Kind.TUNNEL) && !lacksTunnel(found)
+                && found.ends().anyMatch(withoutTunnel::contains));
         return left;
+    }
+
+    /// Whether a node has reported that it cannot use the tunnel, which explains why probes from
+    /// and to it get no answer.
+    private static boolean lacksTunnel(Finding found) {
+        return found.problem().is(Kind.TUNNEL)
+                && (found.problem().subject().isEmpty() || found.node().equals(found.reporter()));
     }
 
     /// Returns the place of a problem in the list. Kinds without consequences share the last.

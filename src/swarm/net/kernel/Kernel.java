@@ -125,7 +125,7 @@ final class Kernel implements AutoCloseable {
                     : Optional.empty();
             return accepted && failures.isEmpty();
         } catch (IOException e) {
-            failures.add(Problem.Kind.NETWORKS.of(String.valueOf(e.getMessage())));
+            failures.add(Netfilter.withRemedy(String.valueOf(e.getMessage())));
             last = Optional.empty();
             return false;
         }
@@ -204,7 +204,7 @@ final class Kernel implements AutoCloseable {
         try {
             part.run();
         } catch (IOException e) {
-            failures.add(Problem.Kind.NETWORKS.of(String.valueOf(e.getMessage())));
+            failures.add(Netfilter.withRemedy(String.valueOf(e.getMessage())));
         }
     }
 

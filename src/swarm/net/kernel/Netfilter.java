@@ -115,6 +115,10 @@ record Netfilter(Path root) {
         if (NO_MODULE.matcher(failure).find()) {
             return "Install the module (" + PACKAGE + ").";
         }
+        if (failure.contains("Unknown device type")) {
+            return "Run `modprobe vxlan` there, or for a container on its host (Ubuntu on a "
+                    + "Raspberry Pi has it in the package linux-modules-extra-raspi).";
+        }
         if (failure.contains("Message too long")) {
             return "Run `sysctl -w net.core.wmem_default=" + TRANSACTION_BYTES + "` on the "
                     + "container's host, and set the same in its /etc/sysctl.d.";

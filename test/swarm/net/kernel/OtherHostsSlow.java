@@ -70,6 +70,12 @@ class OtherHostsSlow {
                 + "the container's host.*"), problem);
     }
 
+    @Test void kernelWithoutVxlanNamesTheModule() throws IOException {
+        replace("ip", "sed 's/type vxlan .*/type absent/' | ip \"$@\"");
+        String problem = play(CHECK).getLast();
+        assertTrue(problem.matches(".*`modprobe vxlan`.*container.*"), problem);
+    }
+
     /// Puts a script in the place of a program. Its PATH has the real one.
     private void replace(String program, String script) throws IOException {
         Path file = Files.writeString(dir.resolve(program),
