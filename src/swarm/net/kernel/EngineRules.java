@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import swarm.core.model.Problem;
 import swarm.runtime.Subprocess;
 
 /// Finds out whether the firewall has what the container engine has put there at its start. An
@@ -27,10 +29,41 @@ public final class EngineRules {
                     .contains(" docker-bridges");
         }
         // The engine may have come with another variant of iptables than this host's.
-        boolean legacy = Files.isReadable(LEGACY_TABLES)
-                && Files.readAllLines(LEGACY_TABLES).containsAll(List.of("filter", "nat"));
         return !hasChains("iptables") && !hasChains("iptables-nft")
-                && !(legacy && hasChains("iptables-legacy"));
+                && !(hasLegacyTables() && hasChains("iptables-legacy"));
+    }
+
+    private static boolean hasLegacyTables() throws IOException {
+        return Files.isReadable(LEGACY_TABLES)
+                && Files.readAllLines(LEGACY_TABLES).containsAll(List.of("filter", "nat"));
+    }
+
+    /// Returns the problem if the engine's rules are in another variant of iptables than ours, and
+    /// drop what we forward to other nodes. A packet has to pass both variants. `saved` is the
+    /// output of our `iptables-save`.
+    static Optional<Problem> inOtherVariant(String saved) throws IOException {
+        if (areIn(saved) || !hasLegacyTables()) {
+            return Optional.empty();
+        }
+        for (String iptables : List.of("iptables-legacy", "iptables-nft")) {
+            if (dropsWithoutOurRules(iptables)) {
+                return Optional.of(Problem.Kind.NETWORKS.of("published ports do not reach the "
+                        + "tasks on other nodes: the engine uses " + iptables + ", which drops "
+                        + "their packets, and this daemon the other variant")
+                        .withRemedy("Run `update-alternatives --set iptables /usr/sbin/" + iptables
+                                + "` there, and reboot."));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean dropsWithoutOurRules(String iptables) throws IOException {
+        if (Subprocess.find(iptables).isEmpty()) {
+            return false;
+        }
+        String chain = Command.run("", iptables, "--wait", "-S", "FORWARD").output();
+        return chain.contains("-P FORWARD DROP") && chain.contains(" -j DOCKER")
+                && !chain.contains(" -j " + Ruleset.AFTER_USER);
     }
 
     /// Whether the output of `iptables-save` shows what [#gone] looks for. If not, the rules may

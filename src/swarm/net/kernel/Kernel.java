@@ -46,6 +46,8 @@ final class Kernel implements AutoCloseable {
     private final List<Problem> failures = new ArrayList<>();
     /// The last result of [Netfilter#problem]; its cause is empty if the kernel lacks nothing.
     private Problem lacking = Netfilter.NONE;
+    /// What [EngineRules#inOtherVariant] has found at the last check.
+    private Optional<Problem> otherVariant = Optional.empty();
 
     private record Applied(RouteTables tables, Interfaces interfaces) { }
 
@@ -80,6 +82,7 @@ final class Kernel implements AutoCloseable {
         if (needsKernel(tables) && !lacking.equals(Netfilter.NONE)) {
             failures.add(lacking);
         }
+        otherVariant.filter(_ -> forwardsToOthers(tables)).ifPresent(failures::add);
         if (last.isPresent() && tables.forwarding().isPresent()
                 && firewall.user().mayClosePorts()) {
             List<PortPath.Link> links = last.get().interfaces().outward();
@@ -120,6 +123,11 @@ final class Kernel implements AutoCloseable {
                     Netfilter.OF_HOST.translateStraySegments();
                 }
                 lacking = findLacking(pass);
+            }
+            if (pass.isCheck()) {
+                String saved = pass.listing().orElseThrow().firewall().output();
+                otherVariant = forwardsToOthers(tables) ? EngineRules.inOtherVariant(saved)
+                        : Optional.empty();
             }
             last = failures.isEmpty() ? Optional.of(new Applied(tables, pass.interfaces()))
                     : Optional.empty();
@@ -198,6 +206,11 @@ final class Kernel implements AutoCloseable {
 
     private static boolean needsKernel(RouteTables tables) {
         return !tables.networks().isEmpty() || tables.forwarding().isPresent();
+    }
+
+    private static boolean forwardsToOthers(RouteTables tables) {
+        return tables.peers().size() > 1
+                && tables.forwarding().filter(its -> !its.ports().isEmpty()).isPresent();
     }
 
     private void attempt(IoAction part) {

@@ -76,6 +76,32 @@ class OtherHostsSlow {
         assertTrue(problem.matches(".*`modprobe vxlan`.*container.*"), problem);
     }
 
+    @Test void engineThatDropsInTheOtherVariantOfIptablesIsNamed() throws IOException {
+        replace("iptables-save", "exec iptables-nft-save");
+        replace("iptables-restore", "exec iptables-nft-restore \"$@\"");
+        List<String> lines = play(engineRules("legacy"), CHECK, "iptables-legacy -P FORWARD DROP",
+                CHECK, "ports 0");
+        assertEquals(List.of(FINE, FINE), List.of(lines.getFirst(), lines.getLast()));
+        assertTrue(lines.get(1).contains(
+                "`update-alternatives --set iptables /usr/sbin/iptables-legacy`"), lines::toString);
+    }
+
+    @Test void engineInNftIsNamedToADaemonWithTheLegacyIptables() throws IOException {
+        replace("iptables-save", "exec iptables-legacy-save");
+        replace("iptables-restore", "exec iptables-legacy-restore \"$@\"");
+        String dropping = engineRules("legacy") + "; iptables-legacy -P FORWARD DROP";
+        List<String> lines = play(dropping, CHECK, dropping.replace("legacy", "nft"),
+                "iptables-legacy -t nat -F", CHECK);
+        assertEquals(FINE, lines.getFirst());
+        assertTrue(lines.getLast().contains("/usr/sbin/iptables-nft`"), lines::toString);
+    }
+
+    private static String engineRules(String variant) {
+        return "# -N DOCKER; # -A FORWARD -o docker0 -j DOCKER; # -t nat -N DOCKER; "
+                .concat("# -t nat -A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER")
+                .replace("#", "iptables-" + variant);
+    }
+
     /// Puts a script in the place of a program. Its PATH has the real one.
     private void replace(String program, String script) throws IOException {
         Path file = Files.writeString(dir.resolve(program),
