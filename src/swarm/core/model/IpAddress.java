@@ -32,6 +32,11 @@ public final class IpAddress {
         return V4_FORM.matcher(text).matches();
     }
 
+    public static boolean isV6(String text) {
+        return text.contains(":") && parse(text).filter(bytes -> bytes.length > Integer.BYTES)
+                .isPresent();
+    }
+
     /// Whether a text is a loopback address as the JDK and Docker print one.
     public static boolean isLoopback(String text) {
         return text.startsWith("127.") || text.equals("::1");

@@ -20,7 +20,7 @@ final class Firewall {
     /// The interval at which the kernel's state is compared with the wanted one.
     static final long CHECK_MS = 10_000;
 
-    private final Iptables iptables = new Iptables();
+    private final Iptables iptables;
     private final Consumer<String> onDamage;
     /// What was written last, by owner. It only tells a repair from a change, for the log.
     private final TreeMap<String, Ruleset> written = new TreeMap<>();
@@ -39,7 +39,8 @@ final class Firewall {
     private record Staged(String purpose, UnaryOperator<Ruleset> rules) { }
 
     /// `onDamage` receives the name of each part that another program has changed.
-    Firewall(Consumer<String> onDamage) {
+    Firewall(Iptables iptables, Consumer<String> onDamage) {
+        this.iptables = iptables;
         this.onDamage = onDamage;
     }
 
@@ -73,7 +74,7 @@ final class Firewall {
     /// Returns the rules that the kernel has for an owner.
     Ruleset rules(String owner) throws IOException {
         if (known.isEmpty()) {
-            onSaved(Command.run("", "iptables-save"));
+            onSaved(iptables.save());
         }
         return known.get().getOrDefault(owner, new Ruleset());
     }

@@ -33,10 +33,30 @@ final class Iptables {
             Pattern.compile("-I (\\S+)(?: [0-9]+)? (.*-j (\\S+))");
     private static final Pattern DELETION = Pattern.compile("-D (\\S+ handle [0-9]+) .*");
 
+    /// The name of the program, and that of its address family in `nft`.
+    private final String program;
+    private final String family;
     /// The tables that were hidden at the last listing.
     private final TreeSet<String> hidden = new TreeSet<>();
     /// Their chains that iptables could not list, as `filter FORWARD`.
     private final TreeSet<String> hiddenChains = new TreeSet<>();
+
+    private Iptables(String program, String family) {
+        this.program = program;
+        this.family = family;
+    }
+
+    static Iptables forIpv4() {
+        return new Iptables("iptables", "ip");
+    }
+
+    static Iptables forIpv6() {
+        return new Iptables("ip6tables", "ip6");
+    }
+
+    Subprocess.Result save() throws IOException {
+        return Command.run("", program + "-save");
+    }
 
     /// Returns the rules in the form of `iptables-save`, from a run of that program.
     String complete(Subprocess.Result saved) throws IOException {
@@ -66,8 +86,8 @@ final class Iptables {
         }
     }
 
-    private static boolean usesNftables() throws IOException {
-        return Command.run("", "iptables", "--version").output().contains("nf_tables");
+    private boolean usesNftables() throws IOException {
+        return Command.run("", program, "--version").output().contains("nf_tables");
     }
 
     /// Whether the last listing has found a chain that only `nft` can list.
@@ -91,7 +111,7 @@ final class Iptables {
     /// Lists the chains of a hidden table. iptables stops at each chain that it cannot list.
     private String list(String table) throws IOException {
         List<MatchResult> chains = CHAIN.matcher(Command.run("", "nft", "--handle", "list",
-                "table", "ip", table).output()).results().toList();
+                "table", family, table).output()).results().toList();
         StringBuilder text = new StringBuilder();
         for (int next = 0; next < chains.size(); ) {
             for (String line : run("*" + table + "\n" + chains.stream().skip(next)
@@ -150,7 +170,7 @@ final class Iptables {
 
     /// Drops the insertion of each jump that the kernel has, and the deletion of its last copy.
     /// iptables can test for a rule in a chain that it cannot list.
-    private static void keepPresentJumps(String table, List<String> lines) throws IOException {
+    private void keepPresentJumps(String table, List<String> lines) throws IOException {
         for (String line : List.copyOf(lines)) {
             Matcher jump = INSERTION.matcher(line);
             if (jump.matches() && run("*" + table + "\n-C " + jump.group(1) + " " + jump.group(2)
@@ -164,16 +184,16 @@ final class Iptables {
     }
 
     /// Has `nft` delete the jumps whose match is unknown, and drops their lines.
-    private static void deleteByHandle(String table, List<String> lines) throws IOException {
+    private void deleteByHandle(String table, List<String> lines) throws IOException {
         String commands = lines.stream().map(DELETION::matcher).filter(Matcher::matches)
-                .map(jump -> "delete rule ip " + table + " " + jump.group(1) + "\n")
+                .map(jump -> "delete rule " + family + " " + table + " " + jump.group(1) + "\n")
                 .collect(Collectors.joining());
         if (lines.removeIf(DELETION.asMatchPredicate())) {
             Command.run(commands, "nft", "--file", "-").orFail("cannot remove a firewall rule");
         }
     }
 
-    private static Subprocess.Result run(String commands) throws IOException {
-        return Command.run(commands, "iptables-restore", "--noflush", LOCK_WAIT);
+    private Subprocess.Result run(String commands) throws IOException {
+        return Command.run(commands, program + "-restore", "--noflush", LOCK_WAIT);
     }
 }

@@ -29,6 +29,7 @@ final class Kernel implements AutoCloseable {
     private static final long TAKE_OVER_MS = 1_000;
 
     private final Firewall firewall;
+    private final Ipv6Guard ipv6;
     private final KernelNode node;
     private final HostRouting routing;
     private final NameService names;
@@ -56,7 +57,8 @@ final class Kernel implements AutoCloseable {
     Kernel(Supplier<Set<String>> bound, Consumer<String> log, Consumer<String> onCheck) {
         Consumer<String> onDamage =
                 part -> log.accept("another program has changed " + part + "; repairing that");
-        this.firewall = new Firewall(onDamage);
+        this.firewall = new Firewall(Iptables.forIpv4(), onDamage);
+        this.ipv6 = new Ipv6Guard(onDamage);
         this.node = new KernelNode(firewall, onDamage);
         this.routing = new HostRouting(firewall, onDamage);
         this.names = new NameService(log);
@@ -82,6 +84,7 @@ final class Kernel implements AutoCloseable {
         if (needsKernel(tables) && !lacking.equals(Netfilter.NONE)) {
             failures.add(lacking);
         }
+        ipv6.problem().ifPresent(failures::add);
         otherVariant.filter(_ -> forwardsToOthers(tables)).ifPresent(failures::add);
         if (last.isPresent() && tables.forwarding().isPresent()
                 && firewall.user().mayClosePorts()) {
@@ -173,6 +176,7 @@ final class Kernel implements AutoCloseable {
         if (pass.tables().owner()) {
             attempt(() -> routing.write(pass));
             attempt(() -> node.writeRelay(pass));
+            ipv6.write(pass);
             node.stageRules(pass, bound.get());
             if (pass.readsDevices() && !hasDevice()) {
                 // The first tunnel opens a port, which these rules close to strangers.

@@ -97,11 +97,15 @@ final class PortRules {
     private PortRules(RouteTables tables, Host host) {
         this.tables = tables;
         this.host = host;
-        this.members = Stream.concat(
+        this.members = members(tables).filter(IpAddress::isV4).toList();
+    }
+
+    private static Stream<String> members(RouteTables tables) {
+        return Stream.concat(
                 tables.peers().values().stream().flatMap(peer -> peer.sources().stream()),
                 tables.networks().stream().flatMap(table -> table.places().samples().stream())
                         .map(NetworkEndpoint::host))
-                .distinct().filter(IpAddress::isV4).sorted().toList();
+                .distinct().sorted();
     }
 
     /// Returns the rules, with those of the published ports that are `bound`: a rule would take a
@@ -110,13 +114,23 @@ final class PortRules {
         PortRules node = new PortRules(tables, host);
         if (tables.forwarding().isPresent() || !tables.networks().isEmpty()) {
             node.guardRelay();
-            node.admitMembers();
-            node.dropForged();
+            admitMembers(node.rules, node.members, tables.port());
+            dropForged(node.rules, node.members, tables.port());
             node.dropRouted();
         }
         tables.forwarding().ifPresent(forwarding -> node.forward(forwarding,
                 Block.of(forwarding.ports(), bound), before));
         return node.rules;
+    }
+
+    /// Returns the rules for ip6tables, which only close the tunnel.
+    static Ruleset forIpv6(RouteTables tables) {
+        List<String> members =
+                members(tables).filter(IpAddress::isV6).map(Tunnel::canonical).toList();
+        Ruleset rules = new Ruleset();
+        admitMembers(rules, members, tables.port());
+        dropForged(rules, members, tables.port());
+        return rules;
     }
 
     private void forward(RouteTables.Forwarding forwarding, List<Block> blocks, Ruleset before) {
@@ -147,22 +161,22 @@ final class PortRules {
         }
     }
 
-    private void admitMembers() {
-        List<String> chain = rules.enter("filter", "INPUT", toTunnelPort(), OWNER + "-HOSTS");
+    private static void admitMembers(Ruleset rules, List<String> members, long port) {
+        List<String> chain = rules.enter("filter", "INPUT", toTunnel(port), OWNER + "-HOSTS");
         chain.add("-i lo -j ACCEPT");
         members.forEach(member -> chain.add("-s " + member + " -j ACCEPT"));
         chain.add("-j DROP");
     }
 
     /// A container's packet to another node's tunnel would get this node's address on its way.
-    private void dropForged() {
-        List<String> chain = rules.enter("mangle", "FORWARD", toTunnelPort(), OWNER + "-FORGED");
+    private static void dropForged(Ruleset rules, List<String> members, long port) {
+        List<String> chain = rules.enter("mangle", "FORWARD", toTunnel(port), OWNER + "-FORGED");
         members.forEach(member -> chain.add("-s " + member + " -j RETURN"));
         members.forEach(member -> chain.add("-d " + member + " -j DROP"));
     }
 
-    private String toTunnelPort() {
-        return "-p udp -m udp --dport " + tables.port();
+    private static String toTunnel(long port) {
+        return "-p udp -m udp --dport " + port;
     }
 
     /// Drops the connections that other hosts route to a task's own address. The engine leaves

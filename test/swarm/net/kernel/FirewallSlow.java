@@ -118,7 +118,8 @@ class FirewallSlow {
 
     /// Writes the jump, and again after the script `args[0]`. Prints each outcome and FORWARD.
     public static void main(String[] args) throws IOException {
-        Firewall firewall = new Firewall(part -> System.out.println("repairing " + part));
+        Firewall firewall =
+                new Firewall(Iptables.forIpv4(), part -> System.out.println("repairing " + part));
         Ruleset rules = new Ruleset();
         rules.enter("filter", "FORWARD", "", Ruleset.AFTER_USER).add("-j ACCEPT");
         for (int pass = 0; pass < 2; pass++) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
+import e2e.Lab;
 import e2e.TestEngine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,9 +18,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sim.TestObjects;
+import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.Problem;
+import swarm.core.model.TaskId;
 import swarm.core.routes.NetworkTable;
 import swarm.core.routes.RouteTables;
 
@@ -102,6 +105,38 @@ class OtherHostsSlow {
                 .replace("#", "iptables-" + variant);
     }
 
+    /// The other host's tunnel sends with the address of its node, or with that of a stranger.
+    @Test void tunnelOverIpv6AdmitsOnlyNodes() throws IOException {
+        String setUp = """
+                ip netns add other; ip link set lan netns other up
+                ip addr add fd00::1/64 dev eth0 nodad
+                for n in 2 9; do ip -n other addr add fd00::$n/64 dev lan nodad; done
+                """;
+        String ping = """
+                ip -n other link add vx up address 02:42:0a:00:01:0c type vxlan id 4097 \\
+                        dstport 4789 local fd00::%d remote fd00::1
+                ip -n other addr add 10.0.1.12/24 dev vx
+                ip -n other neigh add 10.0.1.1 lladdr 02:42:0a:00:01:01 dev vx
+                ip netns exec other busybox ping -c 1 -W %d 10.0.1.1 >/dev/null \\
+                        && echo in || echo out
+                ip -n other link del vx
+                """;
+        String node = ping.formatted(2, Lab.PATIENCE_S);
+        String stranger = ping.formatted(9, 1);
+        assertEquals(List.of(FINE, "in", "out",
+                "another program has changed the firewall rules; repairing that", FINE, "out",
+                FINE, "in", FINE, "0"),
+                play(setUp, "ipv6", node, stranger, "ip6tables -F", "ipv6", stranger,
+                        "ip6tables -A INPUT -p udp -j DROP", "ipv6", node, "left",
+                        "ip6tables-save | grep -c SWARM || true"));
+    }
+
+    @Test void tunnelOverIpv6IsReportedIfItCannotBeGuarded() throws IOException {
+        replace("ip6tables-restore", "echo 'no such table' >&2; exit 1");
+        String problem = play("ip addr add fd00::1/64 dev eth0 nodad", "ipv6").getLast();
+        assertTrue(problem.matches("the tunnel accepts any sender.*no such table.*"), problem);
+    }
+
     /// Puts a script in the place of a program. Its PATH has the real one.
     private void replace(String program, String script) throws IOException {
         Path file = Files.writeString(dir.resolve(program),
@@ -146,8 +181,26 @@ class OtherHostsSlow {
     private static Optional<RouteTables> tables(String[] words) {
         return switch (words[0]) {
             case "ports" -> Optional.of(withPorts(Integer.parseInt(words[1])));
+            case "ipv6" -> Optional.of(overIpv6());
+            case "left" -> Optional.of(RouteTables.of(new NodeId("n1"), 4_789, true, List.of()));
             default -> Optional.empty();
         };
+    }
+
+    /// Returns the tables of the first of two nodes with IPv6 addresses. Each has one task.
+    private static RouteTables overIpv6() {
+        TreeMap<NodeId, Peer> peers = new TreeMap<>();
+        List<NetworkEndpoint> tasks = new ArrayList<>();
+        for (int number = 1; number <= 2; number++) {
+            NodeId node = new NodeId("n" + number);
+            String address = "fd00::" + number;
+            peers.put(node, new Peer(node, "node" + number, number, address, address,
+                    List.of(address), 1_500, false, false, true, 0, false));
+            tasks.add(new NetworkEndpoint(new TaskId("t" + number), "10.0.1.1" + number, node,
+                    address, List.of(), List.of(), "", List.of(), true, false, false));
+        }
+        return new RouteTables(peers.firstKey(), 4_789, true, peers, Optional.empty(),
+                List.of(NetworkTable.of(TestObjects.network("front", 1, false), tasks)));
     }
 
     /// Returns the tables of the first of two nodes. The tasks of the ports are on the second.

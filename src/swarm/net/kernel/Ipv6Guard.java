@@ -1,0 +1,52 @@
+package swarm.net.kernel;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import swarm.core.model.IpAddress;
+import swarm.core.model.Problem;
+import swarm.core.routes.RouteTables;
+
+/// Closes the tunnels of a node with an IPv6 address to strangers. Only such a node has tunnels
+/// that listen over IPv6, and these are its only rules in ip6tables. Networks work without them,
+/// so a failure is only reported.
+///
+/// Owned by one thread.
+final class Ipv6Guard {
+    private final Firewall firewall;
+    /// False once a pass has removed the rules. An earlier daemon may have left some.
+    private boolean mayHaveRules = true;
+    /// Why the last pass has not written the rules; empty if it has, or none are needed.
+    private Optional<Problem> problem = Optional.empty();
+
+    /// `onDamage` receives the name of each part that another program has changed.
+    Ipv6Guard(Consumer<String> onDamage) {
+        firewall = new Firewall(Iptables.forIpv6(), onDamage);
+    }
+
+    /// Writes the rules, or removes them if they are no longer needed.
+    void write(Pass pass) {
+        RouteTables tables = pass.tables();
+        boolean needed = !tables.networks().isEmpty()
+                && tables.self().filter(self -> IpAddress.isV6(self.address())).isPresent();
+        if (!needed && !mayHaveRules) {
+            return;
+        }
+        if (pass.isCheck()) {
+            firewall.forget();
+        }
+        List<Problem> failures = new ArrayList<>();
+        firewall.stage(PortRules.OWNER, "IPv6",
+                _ -> needed ? PortRules.forIpv6(tables) : new Ruleset());
+        firewall.commit(failures);
+        mayHaveRules = needed;
+        problem = failures.stream().findFirst().filter(_ -> needed).map(failure -> failure
+                .withCause("the tunnel accepts any sender: " + failure.cause())
+                .withRemedy("Install ip6tables and its kernel modules there."));
+    }
+
+    Optional<Problem> problem() {
+        return problem;
+    }
+}
