@@ -29,6 +29,7 @@ final class Kernel implements AutoCloseable {
     private static final long TAKE_OVER_MS = 1_000;
 
     private final Firewall firewall;
+    private final Ipv6Guard ipv6;
     private final KernelNode node;
     private final HostRouting routing;
     private final NameService names;
@@ -46,6 +47,8 @@ final class Kernel implements AutoCloseable {
     private final List<Problem> failures = new ArrayList<>();
     /// The last result of [Netfilter#problem]; its cause is empty if the kernel lacks nothing.
     private Problem lacking = Netfilter.NONE;
+    /// What [EngineRules#inOtherVariant] has found at the last check.
+    private Optional<Problem> otherVariant = Optional.empty();
 
     private record Applied(RouteTables tables, Interfaces interfaces) { }
 
@@ -54,7 +57,8 @@ final class Kernel implements AutoCloseable {
     Kernel(Supplier<Set<String>> bound, Consumer<String> log, Consumer<String> onCheck) {
         Consumer<String> onDamage =
                 part -> log.accept("another program has changed " + part + "; repairing that");
-        this.firewall = new Firewall(onDamage);
+        this.firewall = new Firewall(Iptables.forIpv4(), onDamage);
+        this.ipv6 = new Ipv6Guard(onDamage);
         this.node = new KernelNode(firewall, onDamage);
         this.routing = new HostRouting(firewall, onDamage);
         this.names = new NameService(log);
@@ -80,6 +84,8 @@ final class Kernel implements AutoCloseable {
         if (needsKernel(tables) && !lacking.equals(Netfilter.NONE)) {
             failures.add(lacking);
         }
+        ipv6.problem().ifPresent(failures::add);
+        otherVariant.filter(_ -> forwardsToOthers(tables)).ifPresent(failures::add);
         if (last.isPresent() && tables.forwarding().isPresent()
                 && firewall.user().mayClosePorts()) {
             List<PortPath.Link> links = last.get().interfaces().outward();
@@ -116,13 +122,21 @@ final class Kernel implements AutoCloseable {
             boolean accepted = firewall.commit(failures);
             attract(pass);
             if (pass.readsDevices()) {
+                if (needsKernel(tables)) {
+                    Netfilter.OF_HOST.translateStraySegments();
+                }
                 lacking = findLacking(pass);
+            }
+            if (pass.isCheck()) {
+                String saved = pass.listing().orElseThrow().firewall().output();
+                otherVariant = forwardsToOthers(tables) ? EngineRules.inOtherVariant(saved)
+                        : Optional.empty();
             }
             last = failures.isEmpty() ? Optional.of(new Applied(tables, pass.interfaces()))
                     : Optional.empty();
             return accepted && failures.isEmpty();
         } catch (IOException e) {
-            failures.add(Problem.Kind.NETWORKS.of(String.valueOf(e.getMessage())));
+            failures.add(Netfilter.withRemedy(String.valueOf(e.getMessage())));
             last = Optional.empty();
             return false;
         }
@@ -162,6 +176,7 @@ final class Kernel implements AutoCloseable {
         if (pass.tables().owner()) {
             attempt(() -> routing.write(pass));
             attempt(() -> node.writeRelay(pass));
+            ipv6.write(pass);
             node.stageRules(pass, bound.get());
             if (pass.readsDevices() && !hasDevice()) {
                 // The first tunnel opens a port, which these rules close to strangers.
@@ -197,11 +212,16 @@ final class Kernel implements AutoCloseable {
         return !tables.networks().isEmpty() || tables.forwarding().isPresent();
     }
 
+    private static boolean forwardsToOthers(RouteTables tables) {
+        return tables.peers().size() > 1
+                && tables.forwarding().filter(its -> !its.ports().isEmpty()).isPresent();
+    }
+
     private void attempt(IoAction part) {
         try {
             part.run();
         } catch (IOException e) {
-            failures.add(Problem.Kind.NETWORKS.of(String.valueOf(e.getMessage())));
+            failures.add(Netfilter.withRemedy(String.valueOf(e.getMessage())));
         }
     }
 
