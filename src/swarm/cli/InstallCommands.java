@@ -28,10 +28,11 @@ final class InstallCommands {
         }
     }
 
-    /// Prints a warning if the daemon's `/info` says that no unit starts it.
-    static void warnIfNotAtBoot(CommandContext context, Json.Obj info) {
+    /// Prints a warning if the daemon's `/info` says that no unit starts it, or that it lacks a
+    /// program.
+    static void warnOfHost(CommandContext context, Json.Obj info) {
         for (Problem problem : ReportedProblems.ofInfo(info)) {
-            if (problem.is(Problem.Kind.NOT_AT_BOOT)) {
+            if (problem.is(Problem.Kind.NOT_AT_BOOT) || problem.is(Problem.Kind.MISSING_PROGRAM)) {
                 context.environment.printError("Warning: " + problem.text() + "\n");
             }
         }

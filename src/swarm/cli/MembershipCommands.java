@@ -146,7 +146,7 @@ final class MembershipCommands {
         }
         Json.Obj info = context.get("/info");
         offerProcesses(context, info.obj("Swarm"));
-        InstallCommands.warnIfNotAtBoot(context, info);
+        InstallCommands.warnOfHost(context, info);
     }
 
     /// The daemon sends a message of its own only for a worker that has found its swarm again.
@@ -158,7 +158,7 @@ final class MembershipCommands {
                 + (swarm.bool("ControlAvailable") ? "manager" : "worker") + ".") + "\n");
         SwarmCommands.warn(context, swarm);
         offerProcesses(context, swarm);
-        InstallCommands.warnIfNotAtBoot(context, info);
+        InstallCommands.warnOfHost(context, info);
     }
 
     /// Names the engine that needs no Docker, if the node's problem is that it finds no Docker.
@@ -176,7 +176,7 @@ final class MembershipCommands {
             throws CommandException {
         Json.Obj info = started ? context.get("/info") : Json.obj();
         Json.Obj swarm = info.obj("Swarm");
-        InstallCommands.warnIfNotAtBoot(context, info);
+        InstallCommands.warnOfHost(context, info);
         List<Problem> problems = ReportedProblems.ofInfo(info);
         if (Problem.Kind.SPLIT.isIn(problems) || Problem.Kind.COPY.isIn(problems)) {
             return "The daemon is started, but this node's membership has a problem: run `"

@@ -87,6 +87,7 @@ public final class SwarmNode implements AutoCloseable {
                 new RoleLoop.Callbacks(this::inSession, this::epochChanged,
                         () -> removed.accept(this)));
         agent = agent(state, isNew);
+        traffic.overlay.onUsable(this::reportNetworksUsable);
         copyProblem = copies.find();
     }
 
@@ -164,6 +165,11 @@ public final class SwarmNode implements AutoCloseable {
                 self.credentials.rootExpiry(Time.wall()).map(Problem.Kind.ROOT_EXPIRY::of).stream(),
                 agent.current().stream().flatMap(this::withFailedDials))
                 .flatMap(some -> some).toList();
+    }
+
+    /// Returns what this host should get before anything fails. It is no part of [#problems].
+    public List<Problem> advice() {
+        return traffic.overlay.advice().stream().toList();
     }
 
     /// Returns [#problems] and that of a manager without a leader. It leaves out the ordinary waits
@@ -307,6 +313,11 @@ public final class SwarmNode implements AutoCloseable {
     private void reportCertificate() {
         agent.reportDataPath();
         mailbox.put(new AgentInput.CertificateChanged(self.credentials.tlsInfo()));
+    }
+
+    private void reportNetworksUsable() {
+        mailbox.put(new AgentInput.NetworksUsable());
+        agent.reportDataPath();
     }
 
     private AgentLoop agent(NodeState state, boolean isNew) throws IOException {

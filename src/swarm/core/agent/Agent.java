@@ -194,6 +194,7 @@ public final class Agent {
                 routes.tables().onProbed(probed.answered(), probed.filtered());
             case AgentInput.RoutesRestored(SavedRoutes saved) -> onRestored(saved, now);
             case AgentInput.DataPathRead(DataPath path) -> onDataPath(path);
+            case AgentInput.NetworksUsable _ -> self = self.withDns();
             case AgentInput.CertificateChanged certificateChanged ->
                 engine.certified(certificateChanged.tlsInfo());
             case AgentInput.ProblemChanged(Problem found) -> reported.put(found.kind(), found);

@@ -20,6 +20,10 @@ public record AgentConfig(NodeId node, String clusterId, Creator creator, String
         return ContainerLabels.of(clusterId, node).equals(ContainerLabels.owner(container));
     }
 
+    AgentConfig withDns() {
+        return new AgentConfig(node, clusterId, creator, address, bindAddress, true, tlsInfo);
+    }
+
     /// Returns the identity on a host with this data path. If no interface has its address, the
     /// engine binds ports on all of them.
     AgentConfig on(DataPath path) {

@@ -47,6 +47,9 @@ public sealed interface AgentInput {
     /// The host's addresses and MTU as they are now.
     record DataPathRead(DataPath path) implements AgentInput { }
 
+    /// The host has got the programs that it lacked to configure networks.
+    record NetworksUsable() implements AgentInput { }
+
     /// The tables that were saved before the daemon was started. Comes before any message.
     record RoutesRestored(SavedRoutes routes) implements AgentInput { }
 

@@ -99,6 +99,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         API_PORT("Renew it, and restart the daemon there."),
         /// The host has systemd, but no unit starts the daemon.
         NOT_AT_BOOT("Run `swarm install` as root."),
+        /// The host lacks a program that the first network will need.
+        MISSING_PROGRAM("Install the packages iproute2 and iptables; the daemon needs no restart."),
 
         /// The kernel has killed a process of the task. The cause is Docker's error, which does not
         /// say so.
@@ -220,7 +222,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         return Stream.of(Kind.OLD_CONTENT, Kind.DATA_STRAY, Kind.ONLY_MANAGER, Kind.EVEN_MANAGERS,
                 Kind.MISPLACED, Kind.FLAPPING, Kind.VOLUME_NOTICE, Kind.ENGINE_WARNING,
                 Kind.VOLUME_TARGET, Kind.FILES_SHARED, Kind.ROLLED_BACK, Kind.UNHEARD,
-                Kind.NO_NODE, Kind.DEMOTION, Kind.NOT_AT_BOOT).anyMatch(this::is);
+                Kind.NO_NODE, Kind.DEMOTION, Kind.NOT_AT_BOOT, Kind.MISSING_PROGRAM)
+                .anyMatch(this::is);
     }
 
     /// Returns a copy with another subject.

@@ -24,12 +24,18 @@ import swarm.runtime.Time;
 public final class Overlay implements AutoCloseable {
     /// After a failure the thread tries again, because the cause may have been removed.
     private static final long RETRY_MS = 5_000;
+    /// How often a missing program is looked for. Tasks that are created meanwhile get no names.
+    private static final long SEARCH_MS = 1_000;
     private static final Path STATUS = Path.of("/proc/self/status");
     /// The bit of the capability CAP_NET_ADMIN.
     private static final int NET_ADMIN = 12;
 
-    /// Why this process cannot configure networks; empty if it can.
+    /// Why this process can never configure networks; empty if it can, given the programs.
     private final Optional<Problem> missing;
+    /// The program that networks wait for; empty if there is none, and never set again.
+    private volatile Optional<String> awaited;
+    /// Runs on the thread once the last program is installed.
+    private volatile Runnable onUsable = () -> { };
     private final Kernel kernel;
     private final Consumer<Problem> changed;
     private final Thread thread = Thread.ofPlatform().name("networks").unstarted(this::run);
@@ -47,25 +53,26 @@ public final class Overlay implements AutoCloseable {
     private Problem problem = Netfilter.NONE;
     private boolean closed;
 
-    /// `missing` tells why this process cannot configure networks, and is empty if it can.
+    /// `missing` tells why this process can never configure networks, and is empty if it can.
     /// `bound` gives the published ports that the daemon has bound. `changed` is called when
     /// [#problem] has changed, and `onCheck` with the output of `iptables-save` at each check.
     public Overlay(Optional<Problem> missing, Supplier<Set<String>> bound, Consumer<String> log,
             Consumer<Problem> changed, Consumer<String> onCheck) {
         this.missing = missing;
+        this.awaited = missing.isEmpty() ? missingProgram() : Optional.empty();
         this.kernel = new Kernel(bound, log, onCheck);
         this.changed = changed;
     }
 
-    /// Returns what this process lacks to configure networks; empty if it can. Without that, tasks
-    /// find only those on their own node.
+    /// Returns the problem of a process that may not configure networks; empty if this one may.
     public static Optional<Problem> missing() {
-        if (!isNetAdmin()) {
-            return Optional.of(unusable("this daemon does not run as root"));
-        }
+        return isNetAdmin() ? Optional.empty()
+                : Optional.of(unusable("this daemon does not run as root"));
+    }
+
+    private static Optional<String> missingProgram() {
         return Stream.of("ip", "bridge", "iptables").filter(name -> Subprocess.find(name).isEmpty())
-                .findFirst().map(name -> unusable("the program " + name + " is missing").withRemedy(
-                        "Install the packages iproute2 and iptables, and restart the daemon."));
+                .findFirst();
     }
 
     /// Returns the problem of a node that cannot configure networks.
@@ -85,7 +92,18 @@ public final class Overlay implements AutoCloseable {
 
     /// Returns whether names and addresses of other nodes' tasks work here.
     public boolean usable() {
-        return missing.isEmpty();
+        return missing.isEmpty() && awaited.isEmpty();
+    }
+
+    /// Sets what to do when [#usable] becomes true, because a program was installed.
+    public void onUsable(Runnable action) {
+        onUsable = action;
+    }
+
+    /// Returns the advice to install a program. Once a network needs it, it is the [#problem].
+    public synchronized Optional<Problem> advice() {
+        return awaited.filter(_ -> problem().isEmpty()).map(name -> Problem.Kind.MISSING_PROGRAM
+                .of("networks will need the program " + name + ", which is missing"));
     }
 
     /// Replaces the tables and has them applied. `then` runs on the thread that does so, before
@@ -211,15 +229,36 @@ public final class Overlay implements AutoCloseable {
     }
 
     private Problem applyToKernel(RouteTables wanted, Pass.Mode mode) {
+        if (awaited.isPresent()) {
+            awaited = missingProgram();
+            if (usable()) {
+                onUsable.run();
+            }
+        }
         if (usable()) {
             return kernel.apply(wanted, mode);
         }
-        return wanted.networks().isEmpty() ? Netfilter.NONE : missing.orElseThrow();
+        return wanted.networks().isEmpty() ? Netfilter.NONE : missing.orElseGet(this::lacksProgram);
+    }
+
+    /// A container keeps the name server with which it was created, so the tasks must be replaced.
+    private Problem lacksProgram() {
+        return unusable("the program " + awaited.orElseThrow() + " is missing").withRemedy(
+                "Install the packages iproute2 and iptables there. Then run `swarm service update "
+                + "--force` for the services on networks.");
+    }
+
+    /// Returns the time until the next pass without a request, in ms; 0 if there is none.
+    private long pauseMs() {
+        if (awaited.isPresent()) {
+            return SEARCH_MS;
+        }
+        return problem().isEmpty() ? kernel.pauseMs() : RETRY_MS;
     }
 
     /// Waits for the next request or for the time to try again; empty after `close`.
     private synchronized Optional<Work> next() throws InterruptedException {
-        long retryMs = problem().isEmpty() ? kernel.pauseMs() : RETRY_MS;
+        long retryMs = pauseMs();
         while (applied == requested && !closed) {
             wait(retryMs);
             if (retryMs > 0) {

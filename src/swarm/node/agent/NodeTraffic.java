@@ -53,7 +53,7 @@ public final class NodeTraffic implements AutoCloseable {
         overlay = new Overlay(missing, mesh::awaitBound, host.log()::warn, node.problems,
                 saved -> engineRules.ifPresent(monitor -> monitor.onKernelCheck(saved)));
         mesh.onMissingRule(overlay::repair);
-        cleaner = new ConnectionCleaner(mesh, overlay.usable(), node.problems);
+        cleaner = new ConnectionCleaner(mesh, missing.isEmpty(), node.problems);
         relay = new Relay(state.node(), node.credentials::dialer, node::relayManagers,
                 problem -> node.problems.accept(Problem.Kind.RELAY.of(problem)));
         DockerEngine.of(host.engine()).ifPresent(engine -> engine.socketMounts()
@@ -108,7 +108,7 @@ public final class NodeTraffic implements AutoCloseable {
     }
 
     void set(RouteOutput.SetRoutes routes) {
-        engineRules.ifPresent(EngineRulesMonitor::start);
+        engineRules.filter(_ -> overlay.usable()).ifPresent(EngineRulesMonitor::start);
         cleaner.onDecided(routes.live());
         overlay.set(routes.tables(), () -> {
             cleaner.onApplied(routes.live());

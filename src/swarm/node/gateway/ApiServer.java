@@ -181,8 +181,12 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
     private Json.Obj info(Json.Obj engine) {
         Json.Obj info = SystemInfo.withProblems(
                 memberInfo(engine).with("Name", lifecycle.hostname()), problems());
-        info = lifecycle.member().isEmpty() ? info : SystemInfo.withAdvice(info, advice.get());
-        return lifecycle.member().filter(SwarmNode::refused).isEmpty() ? info
+        Optional<SwarmNode> member = lifecycle.member();
+        if (member.isPresent()) {
+            info = SystemInfo.withAdvice(info,
+                    Stream.concat(advice.get().stream(), member.get().advice().stream()).toList());
+        }
+        return member.filter(SwarmNode::refused).isEmpty() ? info
                 : info.with("Swarm", info.obj("Swarm").with("LocalNodeState", "error"));
     }
 
