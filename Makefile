@@ -8,10 +8,14 @@ ifneq ($(word 2,$(DESTDIR)$(PREFIX)$(UNITDIR)),)
 $(error cannot install in a path with a space; unpack the archive of `make bundle` there instead)
 endif
 
+# What `make lab` offers where it cannot run.
+INSTEAD := $(if $(filter lab,$(MAKECMDGOALS)),. With Docker alone: \
+	docker compose -f examples/containers/compose.yml up --wait)
+
 # The jar can be built on any system, but its daemon needs 64-bit Linux.
 SYSTEM := $(shell getconf LONG_BIT 2>/dev/null || echo 64)-bit $(shell uname -s)
 ifneq ($(SYSTEM),64-bit Linux)
-UNFIT := swarm runs on 64-bit Linux, and this is $(SYSTEM); use a virtual machine or another host
+UNFIT := swarm runs on 64-bit Linux, and this is $(SYSTEM); use a virtual machine or another host$(INSTEAD)
 $(if $(filter-out all swarm.jar help lab-help man clean uninstall,$(MAKECMDGOALS)), \
 	$(error $(UNFIT)),$(warning $(UNFIT)))
 endif
@@ -19,7 +23,7 @@ endif
 ifeq ($(filter help lab-help clean uninstall,$(MAKECMDGOALS)),)
 JDK := $(shell JDK_TOOL=javac; . src/install/jdk.sh && echo $$JDK)
 ifeq ($(JDK),)
-$(error no JDK to build with)
+$(error no JDK to build with$(INSTEAD))
 endif
 endif
 

@@ -181,7 +181,8 @@ within() {
 }
 
 up() {
-    [ "$(uname -s)" = Linux ] || fail "the lab needs 64-bit Linux; use a virtual machine"
+    [ "$(uname -s)" = Linux ] || fail "the lab needs 64-bit Linux. With Docker alone:" \
+        "docker compose -f examples/containers/compose.yml up --wait"
     tell=show
     [ "${1:-}" != --no-demo ] || { tell=quietly; shift; }
     managers=${1:-3} workers=${2:-2} port=${SWARM_LAB_PORT:-2377}

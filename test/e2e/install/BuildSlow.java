@@ -92,6 +92,7 @@ class BuildSlow {
                     List.of("make", "-n", "-C", ROOT.toString(), target));
             assertTrue(result.err().contains("Linux, and this is 64-bit Darwin"), result.err());
             assertEquals(target.equals("all"), result.status() == 0);
+            assertEquals(target.equals("lab"), result.err().contains("examples/containers"));
         }
     }
 
@@ -102,7 +103,7 @@ class BuildSlow {
         CommandResult result =
                 CommandResult.run("sh", "-c", "cd " + ROOT
                 + " && shellcheck .ci/run src/install/*.sh"
-                + " test/*/*.sh $(ls examples/*.sh 2>/dev/null)");
+                + " test/*/*.sh examples/*.sh examples/*/*.sh");
         assertEquals(0, result.status(), result.out());
     }
 
