@@ -95,7 +95,7 @@ public final class NodeTraffic implements AutoCloseable {
         try {
             Optional<byte[]> saved = host.files().read(StateDir.PORTS);
             return saved.isEmpty() ? PortNumbers.Saved.NONE
-                    : RecordCodec.fromBytes(PortNumbers.Saved.class, saved.get());
+                    : RecordCodec.fromBytesLeniently(PortNumbers.Saved.class, saved.get());
         } catch (IOException | JsonException e) {
             host.log().warn("cannot read " + StateDir.PORTS + "; it is written again", e);
             return PortNumbers.Saved.NONE;
