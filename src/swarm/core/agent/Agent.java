@@ -73,6 +73,7 @@ public final class Agent {
     private final PendingCalls calls = new PendingCalls();
     private final EngineMonitor engine;
     private final UnassignedContainers unassigned = new UnassignedContainers();
+    private final StuckContainers stuck = new StuckContainers();
     private final Writers writers = new Writers();
     /// The secrets and configs of the tasks.
     private final DependencyStore files = new DependencyStore();
@@ -161,7 +162,10 @@ public final class Agent {
     private List<Problem> problemsOfParts() {
         List<Problem> all = new ArrayList<>(reported.values());
         all.removeIf(problem -> problem.cause().isEmpty());
-        all.addAll(engine.loss().isEmpty() ? unassigned.problems(machines.all()) : List.of());
+        if (engine.loss().isEmpty()) {
+            all.addAll(stuck.problems());
+            all.addAll(unassigned.problems(machines.all()));
+        }
         all.addAll(volumes.problems());
         all.addAll(routes.tables().problems(session.nodeDownMs()));
         return all;
@@ -373,6 +377,7 @@ public final class Agent {
             case PendingCalls.Caller.OfVolumes _ -> volumes.onAnswer(answer, now);
             case PendingCalls.Caller.OfTask of -> machines.wake(of.task()).ifPresent(machine -> {
                 machine.onAnswer(callFinished.callId(), answer, now, wallClock);
+                stuck.onAnswer(machine, ended.call(), answer);
                 if (routes.onAnswer(machine.task(), ended.call(), answer)) {
                     machine.recreate(wallClock);
                 }

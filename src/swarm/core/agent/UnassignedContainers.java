@@ -22,8 +22,6 @@ import swarm.runtime.Backoff;
 final class UnassignedContainers {
     private static final long RETRY_MS = 1_000;
     private static final long RETRY_MAX_MS = 8_000;
-    /// One failure is usual, for example if another client removes the container too.
-    private static final int STUCK_FAILURES = 2;
 
     /// By container id, until removed.
     private final SortedMap<String, Removal> removals = new TreeMap<>();
@@ -46,9 +44,8 @@ final class UnassignedContainers {
         /// True while a call for this container is in progress.
         private boolean busy;
 
-        /// The number of calls that have failed, and the engine's message for the last one.
-        private int failures;
-        private String error = "";
+        /// Replaced at each failure.
+        private FailedRemoval failed = FailedRemoval.NONE;
 
         Removal(Container container) {
             this.container = container;
@@ -56,11 +53,11 @@ final class UnassignedContainers {
         }
 
         boolean stuck() {
-            return failures >= STUCK_FAILURES;
+            return failed.stuck();
         }
 
         String failure() {
-            return container.name() + ": " + error;
+            return container.name() + ": " + failed.error();
         }
     }
 
@@ -121,8 +118,7 @@ final class UnassignedContainers {
         if (answer instanceof EngineAnswer.Failed failed
                 && failed.cause() != EngineAnswer.Cause.NOT_FOUND) {
             removal.backoff.failed(now);
-            removal.failures++;
-            removal.error = failed.message();
+            removal.failed = removal.failed.after(failed.message());
             return;
         }
         removal.alive = false;
@@ -160,8 +156,7 @@ final class UnassignedContainers {
             return List.of();
         }
         Stream<Problem> stuck = removals.values().stream().filter(Removal::stuck).limit(1)
-                .map(first -> Problem.Kind.FORMER_TASKS.of(
-                        "containers of earlier tasks cannot be removed (" + first.failure() + ")"));
+                .map(first -> first.failed.problem(first.container.name()));
         return Stream.concat(stuck, secondWriters(tasks).stream()).toList();
     }
 

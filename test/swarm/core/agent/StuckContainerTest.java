@@ -1,5 +1,6 @@
 package swarm.core.agent;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.Problem;
 
 /// An engine that shows the container of a removed task, but fails to stop or to remove it.
 class StuckContainerTest extends SteppedAgent {
@@ -37,6 +39,24 @@ class StuckContainerTest extends SteppedAgent {
         failing = "";
         pass(10_000);
         assertTrue(shown.isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Stop", "Remove"})
+    void containerIsReportedUntilItIsGone(String call) {
+        removeTaskAndFail(call);
+        assertEquals("", reported());
+        pass(10_000);
+        assertEquals("containers of earlier tasks cannot be removed (web.1.t0: device or resource "
+                + "busy)", reported());
+        shown = Optional.empty();
+        pass(10_000);
+        assertEquals("", reported());
+    }
+
+    private String reported() {
+        return Problem.causes(agent.problems(now).stream()
+                .filter(problem -> problem.is(Problem.Kind.FORMER_TASKS)).toList());
     }
 
     private void pass(long ms) {
