@@ -51,11 +51,11 @@ class AgentLinkTest {
         agent.link.send(TestMessages.heartbeat("s"));
         assertEquals(new ManagerInput.FromAgent(W1, "127.0.0.1", TestMessages.heartbeat("s")),
                 manager.next());
-        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
-        assertEquals(new AgentInput.FromManager(new AgentMessage.HeartbeatAck("s", 1_000, 0)),
+        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000));
+        assertEquals(new AgentInput.FromManager(new AgentMessage.HeartbeatAck("s", 1_000)),
                 agent.next());
         manager.agentLinks.send(new AgentId(W1.node(), "copy"),
-                new AgentMessage.HeartbeatAck("s", 1_000, 0));
+                new AgentMessage.HeartbeatAck("s", 1_000));
     }
 
     /// A link that fails with this cause.
@@ -112,7 +112,7 @@ class AgentLinkTest {
         assertEquals(new ManagerInput.AgentDisconnected(W1), first.next(), "the old one is closed");
         agent.link.send(TestMessages.heartbeat("2"));
         assertInstanceOf(ManagerInput.FromAgent.class, second.next());
-        second.agentLinks.send(W1, new AgentMessage.HeartbeatAck("2", 1_000, 0));
+        second.agentLinks.send(W1, new AgentMessage.HeartbeatAck("2", 1_000));
         assertInstanceOf(AgentInput.FromManager.class, agent.next(), "and its end said nothing");
     }
 
@@ -206,7 +206,7 @@ class AgentLinkTest {
         }
         older.link.close();
         manager.awaitEnds(1);
-        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
+        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000));
         assertInstanceOf(AgentInput.FromManager.class, newer.next());
         newer.link.send(TestMessages.heartbeat("t"));
         assertInstanceOf(ManagerInput.FromAgent.class, manager.next(), "nothing came before it");
@@ -226,7 +226,7 @@ class AgentLinkTest {
             each.link.send(TestMessages.heartbeat("s"));
             assertInstanceOf(ManagerInput.FromAgent.class, manager.next());
         }
-        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
+        manager.agentLinks.send(W1, new AgentMessage.HeartbeatAck("s", 1_000));
         assertInstanceOf(AgentInput.FromManager.class, first.next());
         copy.link.close();
         assertEquals(new ManagerInput.AgentDisconnected(other), manager.next());
@@ -245,7 +245,7 @@ class AgentLinkTest {
         agent.link.send(TestMessages.heartbeat("s"));
         assertEquals(new ManagerInput.FromAgent(M1, "10.0.0.1",
                 TestMessages.heartbeat("s")), manager.next());
-        manager.agentLinks.send(M1, new AgentMessage.HeartbeatAck("s", 1_000, 0));
+        manager.agentLinks.send(M1, new AgentMessage.HeartbeatAck("s", 1_000));
         assertInstanceOf(AgentInput.FromManager.class, agent.next());
         agent.link.redial(Optional.of(other.addr()));
         assertEquals(new AgentInput.LinkUp(), agent.next());
@@ -274,7 +274,7 @@ class AgentLinkTest {
         agent.blockMailbox(true);
         agent.link.redial(Optional.of(manager.addr()));
         agent.awaitPut();
-        AgentMessage.ToAgent word = new AgentMessage.HeartbeatAck("s", 1_000, 0);
+        AgentMessage.ToAgent word = new AgentMessage.HeartbeatAck("s", 1_000);
         Lab.await("the manager has the link too", () -> manager.agentLinks.send(M1.node(), word));
         for (int i = 0; i < 1_000; i++) {
             manager.agentLinks.send(M1, word);

@@ -18,6 +18,9 @@ import run.TestPaths;
 /// Nodes of every release so far can read what this release stores and sends, and the reverse.
 class StoredTypesTest {
     private static final Path TESTS = TestPaths.dir();
+    /// Fields that are never stored, and that no peer of `Since.OLDEST_PEER` or later sets.
+    private static final List<String> DROPPED =
+            List.of("manager-to-agent.HeartbeatHeard.SlackMs: long");
     private static final Pattern READ =
             Pattern.compile("(?:RecordCodec\\.fromBytes|FirstRelease\\.read)\\(\\s*"
                     + "([A-Za-z.]+)\\.class");
@@ -29,7 +32,7 @@ class StoredTypesTest {
             assertTrue(Files.exists(file), file + " is missing. Build the commit that was published"
                     + " as release " + release + ", and write there what its swarm.json.StoredTypes"
                     + " prints.");
-            List<String> recorded = Files.readAllLines(file);
+            List<String> recorded = without(Files.readAllLines(file), DROPPED);
             List<String> present = StoredTypes.of(release);
             String next = "@Since(" + Since.RELEASE + ")";
             assertEquals(List.of(), without(present, recorded), "Nodes of release " + release

@@ -370,7 +370,7 @@ public final class Dispatcher implements ControlLoop {
                 awaitIfStopping(from.node(), session.description(), now);
                 session.suppress(damping.suppressed(from.node(), now));
                 outgoing.add(new Outgoing(from,
-                        new AgentMessage.HeartbeatAck(session.id(), periodMs, 0)));
+                        new AgentMessage.HeartbeatAck(session.id(), periodMs)));
             }
             case AgentMessage.UpdateDescription(String _, Node.Description description) -> {
                 if (description.stopping() != session.description().stopping()) {

@@ -113,9 +113,9 @@ public sealed interface AgentMessage {
     /// Grants the session. The manager expects a heartbeat at least once per `heartbeatMs`.
     record Session(String session, NodeId node, long heartbeatMs) implements ToAgent { }
 
-    /// Acknowledges a heartbeat. The period applies from now on. `slackMs` is always 0.
-    @JsonName("HeartbeatHeard") record HeartbeatAck(String session, long heartbeatMs,
-            @Since(3) long slackMs) implements ToAgent { }
+    /// Acknowledges a heartbeat. The period applies from now on.
+    @JsonName("HeartbeatHeard") record HeartbeatAck(String session, long heartbeatMs)
+            implements ToAgent { }
 
     /// Acknowledges statuses after the manager has stored them.
     @JsonName("StatusesStored") record TaskStatusAck(String session, long number)

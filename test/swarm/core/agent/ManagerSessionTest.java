@@ -295,7 +295,7 @@ class ManagerSessionTest {
     }
 
     private void answerHeartbeat() {
-        session.heard(new AgentMessage.HeartbeatAck("s", 1_000, 0), now);
+        session.heard(new AgentMessage.HeartbeatAck("s", 1_000), now);
     }
 
     private void grant() {

@@ -23,7 +23,7 @@ class ClusterRecordTest extends DispatcherFixture {
         heartbeatMs(10);
         String session = register();
         receive(N1, TestMessages.heartbeat(session));
-        assertTrue(settle().contains(new AgentMessage.HeartbeatAck(session, 250, 0)));
+        assertTrue(settle().contains(new AgentMessage.HeartbeatAck(session, 250)));
     }
 
     @Test

@@ -102,7 +102,7 @@ class DispatcherTest extends DispatcherFixture {
         dispatcher.onLinkClosed(copy);
         dispatcher.onMessage(copy, "10.0.0.2", asks, now);
         receive(N1, TestMessages.heartbeat(session));
-        assertEquals(new AgentMessage.HeartbeatAck(session, 1_000, 0), settle().getFirst());
+        assertEquals(new AgentMessage.HeartbeatAck(session, 1_000), settle().getFirst());
         dispatcher.onLinkClosed(agent(N1));
         dispatcher.onMessage(copy, "10.0.0.2", asks, now);
         round();
@@ -117,7 +117,7 @@ class DispatcherTest extends DispatcherFixture {
         for (int beat = 0; beat < 20; beat++) {
             pass(1_000);
             receive(N1, TestMessages.heartbeat(session));
-            assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000, 0)), settle());
+            assertEquals(List.of(new AgentMessage.HeartbeatAck(session, 1_000)), settle());
         }
         assertEquals(Node.State.READY, node(committed).status().state());
     }

@@ -268,7 +268,7 @@ public final class LargeSite {
         Agent agent = byNode.get(task.nodeId().orElseThrow());
         agent.states.put(task.id(), TaskState.FAILED);
         agent.unreported.add(task.id());
-        agent.receive(new AgentMessage.HeartbeatAck(agent.session, 0, 0));
+        agent.receive(new AgentMessage.HeartbeatAck(agent.session, 0));
     }
 
     /// Returns how many of the tasks run and are meant to.

@@ -73,7 +73,7 @@ class AgentMessageTest {
     void everyMessageToTheAgentIsReadBack() throws JsonException {
         List<AgentMessage.ToAgent> all = List.of(
                 new AgentMessage.Session("s", new NodeId("n1"), 1_000),
-                new AgentMessage.HeartbeatAck("s", 5_000, 0),
+                new AgentMessage.HeartbeatAck("s", 5_000),
                 new AgentMessage.TaskStatusAck("s", 9),
                 new AgentMessage.SessionRefused("s", "session invalid", true),
                 new AgentMessage.NotLeader("s", "10.0.0.2:2377"),
