@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
@@ -290,6 +292,22 @@ class OverlayKernelSlow extends KernelBridges {
             check();
             assertEquals(before, run(tunnel), damage);
         }
+    }
+
+    @Test void refusedTunnelForPortsIsAProblemOfTheTunnelUntilItExists() throws IOException {
+        Map<String, String> causes = new ConcurrentHashMap<>();
+        overlay.close();
+        overlay = new Overlay(Optional.empty(), TreeSet::new, _ -> { },
+                problem -> causes.put(problem.kind(), problem.cause()), _ -> { });
+        run("ip link add other type vxlan id 0 dstport 4789");
+        try {
+            overlay.set(withPort(false), () -> { });
+            Lab.await("it is reported", () -> causes.getOrDefault("tunnel", "").contains("cannot"));
+        } finally {
+            run("ip link del other");
+        }
+        check();
+        Lab.await("the report has ended", () -> causes.values().stream().allMatch(String::isEmpty));
     }
 
     private void check() {

@@ -93,7 +93,16 @@ final class Kernel implements AutoCloseable {
             paths.addAll(firewall.user().enginePaths(links));
             failures.add(firewall.user().problem(paths));
         }
-        return failures.isEmpty() ? Netfilter.NONE : failures.getFirst();
+        return failures.isEmpty() ? Netfilter.NONE : withKind(failures.getFirst(), tables);
+    }
+
+    /// A failure that leaves the node without its tunnel is a problem of the tunnel, so that the
+    /// status does not blame a closed port for the unanswered probes.
+    private static Problem withKind(Problem failure, RouteTables tables) {
+        boolean lacksTunnel =
+                tables.forwarding().isPresent() && !Interfaces.any(PortTunnel.DEVICE::equals);
+        return lacksTunnel ? Problem.Kind.TUNNEL.of(failure.cause()).withRemedy(failure.remedy())
+                : failure;
     }
 
     /// Has the next `apply` compare with the kernel. May be called by any thread.

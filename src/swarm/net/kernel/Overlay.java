@@ -273,14 +273,17 @@ public final class Overlay implements AutoCloseable {
     }
 
     private void finish(long request, Problem failure) {
-        boolean news;
+        Problem before;
         synchronized (this) {
             applied = request;
-            news = !problem.equals(failure);
+            before = problem;
             problem = failure;
             notifyAll();
         }
-        if (news) {
+        if (!before.kind().equals(failure.kind())) {
+            changed.accept(before.withCause(""));
+        }
+        if (!before.equals(failure)) {
             changed.accept(failure);
         }
     }
