@@ -65,6 +65,7 @@ soak)
     fetch trixie docker-buildx
     fetch sid
     fetch sid docker-compose
+    fetch sid docker-buildx
     fetch_conda traefik 3 traefik
     fetch_conda docker-cli 29 docker
     sh test/e2e/debian.sh fetch
