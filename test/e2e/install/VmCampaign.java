@@ -61,7 +61,7 @@ public final class VmCampaign {
     private void playReadme() throws IOException {
         script("disk", TestPaths.jar(), ROOT + "/examples/stack.yml").ok();
         boot();
-        // Both get the same image, as from a registry. Emulation is too slow for our own transfer.
+        // Both get the same image, as from a registry.
         run(1, "docker import busybox.tar busybox; docker save busybox | ssh node2 docker load")
                 .ok();
         onBoth("java -jar swarm.jar install");

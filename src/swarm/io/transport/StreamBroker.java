@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import swarm.core.model.Ids;
@@ -26,13 +27,17 @@ import swarm.io.wire.Link;
 /// it need not be reachable itself.
 ///
 /// A request can be lost with its link, so it is repeated on each new link of the node. Only the
-/// first delivery is accepted. A node without a link has refused.
+/// first delivery is accepted. A node that is down, or has no link, has refused.
 ///
 /// Threads: the thread that wants the stream waits for the node and reads the node's link. The
 /// thread that accepted the link keeps it open until the first one has finished.
 public final class StreamBroker {
+    /// The interval at which a wait looks for nodes that have gone down.
+    private static final long CHECK_MS = 1_000;
+
     private final Supplier<String> addr;
     private final AgentLinks agents;
+    private final Predicate<NodeId> isDown;
     private final RandomGenerator random;
     /// The requests whose node has not connected yet, by stream.
     private final Map<String, Subscription> awaited = new ConcurrentHashMap<>();
@@ -47,9 +52,11 @@ public final class StreamBroker {
     }
 
     /// `addr` is the address that nodes dial to deliver a stream.
-    public StreamBroker(Supplier<String> addr, AgentLinks agents, RandomGenerator random) {
+    public StreamBroker(Supplier<String> addr, AgentLinks agents, Predicate<NodeId> isDown,
+            RandomGenerator random) {
         this.addr = addr;
         this.agents = agents;
+        this.isDown = isDown;
         this.random = random;
         agents.onLinkChange(node ->
                 awaited.forEach((stream, expected) -> ask(node, stream, expected)));
@@ -72,7 +79,7 @@ public final class StreamBroker {
         awaited.put(stream, expected);
         try {
             nodes.forEach(node -> ask(node, stream, expected));
-            reader.handle(expected.link().get(connectMs, TimeUnit.MILLISECONDS));
+            reader.handle(awaitLink(stream, expected, connectMs));
         } catch (ExecutionException | TimeoutException e) {
             return false;
         } catch (InterruptedException e) {
@@ -82,6 +89,19 @@ public final class StreamBroker {
             expected.done().countDown();
         }
         return true;
+    }
+
+    private Link awaitLink(String stream, Subscription expected, long connectMs)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        long leftMs = connectMs;
+        for (; leftMs > CHECK_MS; leftMs -= CHECK_MS) {
+            try {
+                return expected.link().get(CHECK_MS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException notYet) {
+                expected.nodes().stream().filter(isDown).forEach(node -> refuse(node, stream));
+            }
+        }
+        return expected.link().get(leftMs, TimeUnit.MILLISECONDS);
     }
 
     private void ask(NodeId node, String stream, Subscription expected) {

@@ -29,9 +29,10 @@ public final class StreamSender implements AutoCloseable {
         threads.execute(task);
     }
 
-    /// Connects to the manager that has requested the stream, and lets `source` write it.
-    public void deliver(String addr, String stream, StreamBroker.Handler source) {
-        connect(addr, stream, link -> {
+    /// Connects to the manager that has requested the stream, and lets `source` write it. Returns
+    /// false if the stream has failed.
+    public boolean deliver(String addr, String stream, StreamBroker.Handler source) {
+        return connect(addr, stream, link -> {
             Thread copying = Thread.currentThread();
             StreamBroker.onClose(link, copying::interrupt);
             source.handle(link);
@@ -42,16 +43,19 @@ public final class StreamSender implements AutoCloseable {
     }
 
     /// Connects to the manager that has requested the stream. The handler may read and write.
-    public void connect(String addr, String stream, StreamBroker.Handler handler) {
+    /// Returns false if the stream has failed.
+    public boolean connect(String addr, String stream, StreamBroker.Handler handler) {
         try (Link link = dialer.get().dial(addr, Protocol.ASK, Dialer.CONNECT_MS)) {
             long replyMs = link.timeouts().requestMs();
             if (RpcClient.ask(link, new RpcRequest.DeliverStream(stream), replyMs).done()) {
                 link.sendHeartbeats();
                 handler.handle(link);
             }
+            return true;
         } catch (IOException e) {
             // This is also how a stream ends whose client has left.
             log.log(Journal.Priority.INFO, "a stream for the manager at " + addr + " is lost", e);
+            return false;
         }
     }
 

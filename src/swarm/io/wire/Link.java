@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
@@ -55,6 +56,7 @@ public final class Link implements FrameChannel {
     private final OutputStream out;
     /// Whether this end has sent its goodbye. Guarded by `out`.
     private boolean ended;
+    private final AtomicBoolean sendsHeartbeats = new AtomicBoolean();
     /// The time at which reads end, whatever timeout the receiver uses, in monotonic ms.
     /// Set by the port before the link is used.
     private volatile long endsAt = NEVER;
@@ -144,6 +146,9 @@ public final class Link implements FrameChannel {
 
     /// Sends heartbeats from now on, until the goodbye or the end of the link.
     public void sendHeartbeats() {
+        if (sendsHeartbeats.getAndSet(true)) {
+            return;
+        }
         Thread.ofVirtual().name("heartbeats").start(() -> {
             do {
                 Time.pause(HEARTBEAT_MS);
@@ -189,11 +194,12 @@ public final class Link implements FrameChannel {
     }
 
     /// Returns the next frame. After a timeout the link can still be used: the part of the frame
-    /// that was received is kept.
+    /// that was received is kept. The timeout may be NEVER.
     ///
     /// @throws java.net.SocketTimeoutException if no complete frame arrived in this time
     public byte[] receive(long timeoutMs) throws IOException {
-        return receiveUntil(Math.min(endsAt, Time.now() + timeoutMs));
+        return timeoutMs == NEVER ? receive()
+                : receiveUntil(Math.min(endsAt, Time.now() + timeoutMs));
     }
 
     private byte[] receiveUntil(long at) throws IOException {

@@ -19,6 +19,7 @@ import swarm.io.wire.Dialer;
 import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.json.Json;
+import swarm.runtime.Deadline;
 import swarm.runtime.Time;
 
 /// Gets images for this node's tasks from other nodes, through the leader. The engine takes each
@@ -26,15 +27,18 @@ import swarm.runtime.Time;
 public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> managers,
         DockerImages images) implements DockerImages.Nodes {
     private static final long LEADER_MS = 30_000;
-    /// How long the leader may look for a node that has the image.
+    /// How long a leader without heartbeats may look for a node that has the image.
     private static final long REPLY_MS = 25_000;
     /// The status with which the leader asks to wait.
     private static final int BUSY = 503;
 
     @Override public Optional<TaggedImage> latest(String name) throws IOException {
         try {
-            RpcReply.Result found = new LeaderRpc(dialers.get(), Protocol.ASK,
-                    Time.now() + LEADER_MS).ask(managers.get(), new RpcRequest.FindImage(name),
+            RpcReply.Result found = new LeaderRpc((attempt, request) -> {
+                try (Link link = dial(attempt.addr())) {
+                    return ask(link, request);
+                }
+            }, Time.now() + LEADER_MS).ask(managers.get(), new RpcRequest.FindImage(name),
                     RpcReply.Result.class).reply();
             Json.Obj image = Json.parseOrNull(found.response().body()).asObj();
             return Optional.of(
@@ -50,16 +54,13 @@ public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> man
     @Override public Optional<EngineAnswer> load(String image, Consumer<String> source)
             throws IOException {
         List<Link> open = new ArrayList<>();
-        Dialer dialer = dialers.get();
         try {
             new LeaderRpc((attempt, request) -> {
-                Link link = dialer.dial(attempt.addr(), Protocol.ASK, Dialer.CONNECT_MS);
-                open.add(link);
-                return RpcClient.ask(link, request, REPLY_MS);
+                open.add(dial(attempt.addr()));
+                return ask(open.getLast(), request);
             }, Time.now() + LEADER_MS).ask(managers.get(),
                     new RpcRequest.PullImage(image), RpcReply.Result.class);
             Link leader = open.getLast();
-            leader.expectHeartbeats();
             String[] idAndHost = new String(leader.receive(), StandardCharsets.UTF_8).split(" ", 2);
             source.accept(idAndHost[1]);
             return Optional.of(images.load(image, idAndHost[0], () -> ImageForwarder.next(leader)));
@@ -71,5 +72,16 @@ public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> man
         } finally {
             open.forEach(Link::close);
         }
+    }
+
+    private Link dial(String addr) throws IOException {
+        return dialers.get().dial(addr, Protocol.ASK, Dialer.CONNECT_MS);
+    }
+
+    /// Waits for the manager's reply for as long as it sends heartbeats.
+    private static RpcReply ask(Link link, RpcRequest request) throws IOException {
+        link.expectHeartbeats();
+        return RpcClient.ask(link, request,
+                link.release() >= ImageForwarder.HEARTBEATS_SINCE ? Deadline.NEVER : REPLY_MS);
     }
 }

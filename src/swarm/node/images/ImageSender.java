@@ -16,30 +16,36 @@ import swarm.runtime.Time;
 /// image's id, and the others are the parts of its archive. `images` is empty on a node whose tasks
 /// run without images.
 public record ImageSender(Optional<DockerImages> images, StreamSender streams, EventLog log) {
-    /// Delivers the image on a separate thread, or runs `absent` if this node does not have it.
-    public void send(AgentMessage.SendImage request, Runnable absent) {
-        if (request.idOnly() && images.isPresent()) {
-            streams.execute(() -> sendId(request, absent));
-            return;
-        }
-        streams.execute(() -> find(request.image()).ifPresentOrElse(id -> streams.deliver(
-                request.addr(), request.stream(), link -> write(request.image(), id, link)),
-                absent));
+    /// Delivers the image on a separate thread. Runs `refuse` if this node does not have it, or
+    /// cannot deliver it, so that the leader does not wait.
+    public void send(AgentMessage.SendImage request, Runnable refuse) {
+        streams.execute(() -> {
+            boolean sent = request.idOnly() && images.isPresent() ? sendId(request)
+                    : sendImage(request);
+            if (!sent) {
+                refuse.run();
+            }
+        });
     }
 
-    private void sendId(AgentMessage.SendImage request, Runnable absent) {
+    private boolean sendImage(AgentMessage.SendImage request) {
+        Optional<String> id = find(request.image());
+        return id.isPresent() && streams.deliver(request.addr(), request.stream(),
+                link -> write(request.image(), id.get(), link));
+    }
+
+    private boolean sendId(AgentMessage.SendImage request) {
         try {
             Optional<ImageOrigins.Own> own = images.orElseThrow().origins().own(request.image());
             if (own.isEmpty()) {
-                absent.run();
-                return;
+                return false;
             }
             String frame = own.get().id() + " " + own.get().namedAt().toEpochMilli();
-            streams.connect(request.addr(), request.stream(),
+            return streams.connect(request.addr(), request.stream(),
                     link -> link.send(frame.getBytes(StandardCharsets.US_ASCII)));
         } catch (IOException e) {
             log.warn("cannot ask the engine for image " + request.image(), e);
-            absent.run();
+            return false;
         }
     }
 

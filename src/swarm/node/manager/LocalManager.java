@@ -119,7 +119,8 @@ public final class LocalManager implements AutoCloseable {
         loop = new ManagerLoop(manager, opened.wal(), mailbox, new ManagerLoop.Context(node, agents,
                 raft, new SnapshotTransfer(snapshots, mailbox::put, raft::send),
                 new DataKeyRenewal(host, opened.wal(), snapshots)));
-        streams = new StreamBroker(this::addr, agents, host.random());
+        streams = new StreamBroker(this::addr, agents,
+                id -> view().node(id).map(Node::down).orElse(true), host.random());
         taskLogs = context.taskLogs();
         relay = context.relay();
         images = new ImageForwarder(streams, host.random());

@@ -33,6 +33,7 @@ import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.json.JsonException;
 import swarm.node.exec.ContainerForwarder;
+import swarm.node.images.ImageForwarder;
 import swarm.node.logs.LogSubscriber;
 import swarm.node.membership.Credentials;
 import swarm.node.membership.RpcDecision;
@@ -99,10 +100,18 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
             case RpcRequest.ReachContainer reach -> RpcDecision.reply(
                     manager.reachContainer(reach.node(), link.peerNode(),
                             ContainerForwarder.at(link)));
-            case RpcRequest.PullImage pull -> manager.image(link, pull.image());
-            case RpcRequest.FindImage find -> manager.findImage(link, find.image());
+            case RpcRequest.PullImage pull -> manager.image(keptAlive(link), pull.image());
+            case RpcRequest.FindImage find -> manager.findImage(keptAlive(link), find.image());
             case RpcRequest.DeliverStream deliver -> streams.serve(link, deliver.stream());
         };
+    }
+
+    /// Sends heartbeats on the link, because the reply takes as long as another node needs.
+    private static Link keptAlive(Link link) {
+        if (link.release() >= ImageForwarder.HEARTBEATS_SINCE) {
+            link.sendHeartbeats();
+        }
+        return link;
     }
 
     /// Reads a signing request. A member proves its id by its certificate. If the certificate has

@@ -24,7 +24,9 @@ class StreamBrokerTest {
     private static final NodeId NODE = new NodeId("n1");
 
     private final AgentLinks agents = new AgentLinks(_ -> { });
-    private final StreamBroker broker = new StreamBroker(() -> "", agents, new Random(1));
+    private volatile boolean isDown;
+    private final StreamBroker broker =
+            new StreamBroker(() -> "", agents, _ -> isDown, new Random(1));
     private final FutureTask<Boolean> delivered = new FutureTask<>(() ->
             broker.receive(List.of(NODE, new NodeId("away")),
                     (stream, addr) -> new AgentMessage.SendImage(stream, addr, "app", false),
@@ -56,6 +58,12 @@ class StreamBrokerTest {
     @Test
     void waitEndsWhenTheNodeLosesItsLink() throws Exception {
         link.close();
+        assertFalse(delivered.get());
+    }
+
+    @Test
+    void waitEndsWhenTheNodeIsDownThoughItsLinkIsOpen() throws Exception {
+        isDown = true;
         assertFalse(delivered.get());
     }
 

@@ -23,9 +23,9 @@ final class ContainerForwarderTest {
     private final AgentLinks agents = new AgentLinks(_ -> { });
 
     private String refusal() throws IOException {
-        ApiResponse answer =
-                new ContainerForwarder(new StreamBroker(() -> "", agents, new Random(1)))
-                        .connect(leader.view, node, node, _ -> { });
+        StreamBroker broker = new StreamBroker(() -> "", agents, _ -> false, new Random(1));
+        ApiResponse answer = new ContainerForwarder(broker)
+                .connect(leader.view, node, node, _ -> { });
         return answer.status() + " " + answer.message();
     }
 
