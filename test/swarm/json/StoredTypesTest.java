@@ -22,7 +22,7 @@ class StoredTypesTest {
     private static final List<String> DROPPED =
             List.of("manager-to-agent.HeartbeatHeard.SlackMs: long");
     private static final Pattern READ =
-            Pattern.compile("(?:RecordCodec\\.fromBytes|FirstRelease\\.read)\\(\\s*"
+            Pattern.compile("(?:RecordCodec\\.fromBytes\\w*|FirstRelease\\.read)\\(\\s*"
                     + "([A-Za-z.]+)\\.class");
 
     @Test

@@ -17,7 +17,7 @@ import swarm.core.store.View;
 /// The host on which a backup is restored, with the volumes that its engine has.
 ///
 /// A host that has lost its state directory becomes a new node. It is recognised by its name, and
-/// gets the settings of its former node, and those homes whose volumes it has, with their addresses.
+/// gets the settings of its former node, and the homes whose volumes it has, with their addresses.
 public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> volumes) {
     /// Returns the node that this host was; empty unless exactly one live node had its name.
     public Optional<Node> formerNode(View backup) {

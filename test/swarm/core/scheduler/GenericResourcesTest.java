@@ -93,8 +93,8 @@ final class GenericResourcesTest {
                 old.platform(), new Resources(4_000_000_000L, 4L << 30, List.of(
                         GenericResource.of("gpu", "b"), GenericResource.of("gpu", "c"))),
                 old.engine(), old.tlsInfo()))));
-        assertEquals(1, leader.tasks(web).stream().filter(task ->
-                task.state() == TaskState.REJECTED).count());
+        leader.report(leader.tasks(web).stream().filter(task -> task.status().isEvicted())
+                .findFirst().orElseThrow(), TaskState.SHUTDOWN);
         assertEquals(List.of("DOCKER_RESOURCE_GPU=b"), variables(web));
     }
 
