@@ -3,12 +3,18 @@
 # systemd tries again. The daemon would begin a new state below the mount point. `RequiresMountsFor`
 # cannot follow a variable, and gives up on a disk that is very late.
 state=$(readlink -m "${SWARM_DATA_DIR:-/var/lib/swarm}")
-# Has the mount point of the last start. ZFS and scripts mount disks that systemd does not know.
+# Has the mount point of the last start, and the identity of the state directory. ZFS and scripts
+# mount disks that systemd does not know.
 record=/var/lib/swarm-mount
 # The longest delay of a boot, and the interval of the message in the journal.
 patience_s=10
 
 is_mounted() { findmnt --mountpoint "$1" >/dev/null; }
+
+identity() { stat -c '%i %w' "$state" 2>/dev/null; }
+
+# Whether the directory of the last start is there, as after a bind mount was given up.
+is_same_state() { id=$(identity) && grep -qsxF "$id" $record; }
 
 # A record that names its own disk, such as /var, was copied from a host with other partitions.
 was_mounted() { grep -qsxF "$1" $record && [ "${record#"$1"/}" = $record ]; }
@@ -24,7 +30,9 @@ was_moved_back() { [ -n "$(find "$state/node.json" -cnewer $record)" ]; }
 
 # Whether the state needs a disk at $1.
 is_needed() {
-    if [ -e "$state/node.json" ]; then
+    if is_same_state; then
+        return 1
+    elif [ -e "$state/node.json" ]; then
         was_mounted "$1" && { is_configured "$1" || ! was_moved_back; }
     else
         was_mounted "$1" || is_configured "$1"
@@ -54,5 +62,5 @@ done
 if [ -z "$mount" ]; then
     rm -f $record
 elif ! was_mounted "$mount"; then
-    printf '%s\n' "$mount" > $record && sync $record
+    printf '%s\n' "$mount" "$(identity)" > $record && sync $record
 fi || true

@@ -49,6 +49,14 @@ class AwaitMountSlow {
                 """));
     }
 
+    @Test void sameDirectoryNeedsNoMount() throws IOException {
+        assertEquals("starts starts", boots("""
+                export SWARM_DATA_DIR=/var/lib/disk/swarm; mkdir $SWARM_DATA_DIR
+                mount --bind disk disk; boot
+                umount disk; boot
+                """));
+    }
+
     @Test void copyOfAHostWithASeparateVarNeedsNone() throws IOException {
         assertEquals("starts", boots("""
                 echo /var > swarm-mount
