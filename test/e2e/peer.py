@@ -11,9 +11,10 @@
     keep HOST PORT           keeps a connection to a server that returns its bytes, without any
                              timeout, and connects again after an error; prints the connection's
                              number for each answer
-    follow HOST PORT LINE SENDS
+    follow HOST PORT LINE ROLE
                              connects until a server's first line is LINE, and prints its lines
-                             until the connection ends; if SENDS is "true", it keeps sending
+                             until the connection ends; a "sender" keeps sending, a "prober"
+                             only has keepalives, and a "listener" does neither
     greet HOST PORT COUNT    prints the first line of that many connections, or "silence"
     stream HOST PORT         sends ten datagrams a second from one port, and prints the answers
     fill HOST COUNT          sends the first packet of that many connections, to ports from 1024 on
@@ -154,18 +155,21 @@ def keep(host, port):
         time.sleep(0.1)
 
 
-def follow(host, port, first, sends):
+def follow(host, port, first, role):
     while True:
         with contextlib.suppress(OSError), socket.create_connection((host, int(port)), 2) as one:
             if one.recv(len(first), socket.MSG_PEEK) == first.encode():
                 connection = one.dup()
                 break
         time.sleep(0.1)
-    connection.settimeout(0.3)
+    if role == "prober":
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        for option, value in (socket.TCP_KEEPIDLE, 3), (socket.TCP_KEEPINTVL, 10):
+            connection.setsockopt(socket.IPPROTO_TCP, option, value)
     while True:
-        if sends == "true":
+        if role == "sender":
             connection.send(b"?")
-        with contextlib.suppress(TimeoutError):
+        if select.select([connection], [], [], 0.3)[0]:
             lines = connection.recv(4096)
             if not lines:
                 return

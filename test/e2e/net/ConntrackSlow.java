@@ -49,7 +49,7 @@ class ConntrackSlow {
             net.sh(0, "bash -c 'echo >/dev/udp/127.0.0.4/80'");
             assertEquals("" + (ENTRIES + 3), net.sh(0, COUNT));
             Translation kept = new Translation("tcp", 0x7f000003, 1_024, 0x7f0000c9, 80, 0);
-            assertEquals(new Conntrack.Entry(kept, false).toString(), net.sh(0, MAIN + " delete"));
+            assertEquals(new Conntrack.Entry(kept, 0).toString(), net.sh(0, MAIN + " delete"));
             assertEquals("2", net.sh(0, COUNT));
         }
     }
@@ -66,9 +66,9 @@ class ConntrackSlow {
                     client.send(b"?")
                     os.system("MAIN delete")
                     END""";
-            assertEquals(List.of("quiet=true]", "quiet=false]"),
-                    net.sh(0, script.replace("MAIN", MAIN)).lines()
-                            .map(entry -> entry.replaceFirst(".* ", "")).toList());
+            assertEquals(List.of("seconds", "0"), net.sh(0, script.replace("MAIN", MAIN)).lines()
+                    .map(entry -> entry.replaceAll(".*quietMs=|]", ""))
+                    .map(ms -> ms.replaceFirst("^[0-9]{1,2}000$", "seconds")).toList());
         }
     }
 

@@ -46,6 +46,7 @@ class ServingTableSoak {
     private List<String> inside;
     /// By service, its task on the worker.
     private final Map<Served, Json.Obj> tasks = new TreeMap<>((a, b) -> a.port - b.port);
+    /// The clients that send data or keepalives, and those that do not.
     private final List<KeptClient> senders = new ArrayList<>();
     private final List<KeptClient> listeners = new ArrayList<>();
 
@@ -68,8 +69,9 @@ class ServingTableSoak {
         try (ConnectionLab opened = new ConnectionLab(ConnectionLab.Way.TUNNEL)) {
             lab = opened;
             deploy();
-            connect("sender", senders);
-            connect("listener", listeners);
+            connect("first", "sender", senders);
+            connect("first", "prober", senders);
+            connect("first", "listener", listeners);
             for (Row row : table()) {
                 System.out.println("a task: " + row.task());
                 row.event().run();
@@ -116,7 +118,7 @@ class ServingTableSoak {
         lab.cluster.net().plugIn(WORKER);
         lab.awaitWorker("ready");
         senders.clear();
-        connect("second-sender", senders);
+        connect("second", "sender", senders);
     }
 
     private void loseOthersAndDaemon() throws IOException {
@@ -196,12 +198,12 @@ class ServingTableSoak {
 
     // Open connections
 
-    private void connect(String name, List<KeptClient> clients) throws IOException {
+    private void connect(String round, String role, List<KeptClient> clients) throws IOException {
         for (Served service : SERVICES) {
             for (Way way : ways(service)) {
-                clients.add(lab.start(name + "-" + service.name + "-" + way.name, way.from,
-                        "exec " + TrafficLab.PEER + "follow " + way.to + " "
-                                + tasks.get(service).str("ID") + " " + (clients == senders)));
+                clients.add(lab.start(String.join("-", round, role, service.name, way.name),
+                        way.from, "exec " + TrafficLab.PEER + "follow " + way.to + " "
+                                + tasks.get(service).str("ID") + " " + role));
             }
         }
         KeptClient.awaitAnswers(clients, 1);

@@ -67,8 +67,8 @@ final class ServiceApi {
         Optional<Version> iteration = service.jobStatus().map(Service.JobStatus::jobIteration);
         List<Task> tasks = all.stream()
                 .filter(task -> task.jobIteration().equals(iteration)).toList();
-        long running = tasks.stream().filter(task ->
-                task.state() == TaskState.RUNNING && heard(view, task)).count();
+        long running = tasks.stream().filter(task -> task.countsAsRunning() && heard(view, task))
+                .count();
         Predicate<Task> isDone =
                 task -> iteration.isPresent() && task.state() == TaskState.COMPLETE;
         // A lost task may complete, and its replacement too.

@@ -124,7 +124,7 @@ final class TaskSummary {
     private SortedMap<String, Long> byNode(List<Task> tasks) {
         TreeMap<String, Long> counts = new TreeMap<>();
         for (Task task : tasks) {
-            if (task.state() == TaskState.RUNNING) {
+            if (task.countsAsRunning()) {
                 view.nodeOf(task).filter(node -> !node.down())
                         .ifPresent(node -> counts.merge(node.key(), 1L, Long::sum));
             }

@@ -176,6 +176,12 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return state() == TaskState.RUNNING && wanted();
     }
 
+    /// Returns whether the task counts among the running ones of its service. As in Docker, an
+    /// evicted one does not, although its container may still be stopping.
+    public boolean countsAsRunning() {
+        return state() == TaskState.RUNNING && !status.isEvicted();
+    }
+
     /// Returns whether the task is known to have ended, and the orchestrator has dealt with that.
     public boolean isHistory() {
         return shouldStop() && state().terminal() && state() != TaskState.ORPHANED;

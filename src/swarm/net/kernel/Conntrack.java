@@ -23,6 +23,7 @@ public final class Conntrack {
     private static final short TUPLE_REPLY = 2;
     private static final short STATUS = 3;
     private static final short PROTOINFO = 4;
+    private static final short TIMEOUT = 7;
     private static final short MARK = 8;
     private static final short ID = 12;
     private static final short STATUS_MASK = 26;
@@ -51,11 +52,15 @@ public final class Conntrack {
     /// Holds a tuple and an id.
     private static final int REQUEST_BYTES = 256;
 
+    /// The time for which each packet renews the entry of a quiet connection; -1 if it is unknown.
+    private final long renewalSeconds =
+            Netfilter.OF_HOST.setting("net/netfilter/nf_conntrack_tcp_timeout_established");
     private final ByteBuffer request =
             ByteBuffer.allocate(REQUEST_BYTES).order(ByteOrder.nativeOrder());
 
-    /// An entry is `quiet` if it is of TCP, and all that the client has sent is acknowledged.
-    public record Entry(Translation translation, boolean quiet) { }
+    /// `quietMs` is the time since the last packet, rounded up to seconds. It is 0 for UDP, and
+    /// while data of the client is not acknowledged.
+    public record Entry(Translation translation, long quietMs) { }
 
     private Conntrack() { }
 
@@ -69,7 +74,7 @@ public final class Conntrack {
                 NetlinkSocket writer = new NetlinkSocket()) {
             check(reader.dump(CT_GET, table.filter(), entry -> {
                 if (isTranslated(entry)
-                        && stale.test(new Entry(translation(entry), isQuiet(entry)))) {
+                        && stale.test(new Entry(translation(entry), table.quietMs(entry)))) {
                     table.delete(entry, writer);
                 }
             }));
@@ -116,10 +121,15 @@ public final class Conntrack {
         return hasStatus(entry, IPS_DST_NAT) && (protocol(entry) == TCP || protocol(entry) == UDP);
     }
 
-    private static boolean isQuiet(ByteBuffer entry) {
+    /// An entry that is closing has a shorter timeout, and so counts as quiet for days.
+    private long quietMs(ByteBuffer entry) {
         long flags = field(entry, PROTOINFO, PROTOINFO_TCP, FLAGS_ORIGINAL);
-        return protocol(entry) == TCP && hasStatus(entry, IPS_SEEN_REPLY)
-                && (flags & DATA_UNACKNOWLEDGED) == 0;
+        if (protocol(entry) == UDP || !hasStatus(entry, IPS_SEEN_REPLY)
+                || (flags & DATA_UNACKNOWLEDGED) != 0) {
+            return 0;
+        }
+        long seconds = renewalSeconds - number(entry, find(entry, TIMEOUT));
+        return seconds < 0 ? Long.MAX_VALUE : Math.max(1, seconds) * 1_000;
     }
 
     private static boolean hasStatus(ByteBuffer entry, byte bit) {

@@ -35,10 +35,10 @@ public final class ConnectionCleaner implements AutoCloseable {
     private boolean closed;
 
     /// When to repeat the last sweep, in monotonic ms; never if it has left nothing to do.
-    /// Used by the thread, as `failure`.
+    /// Used by the thread, as `last`.
     private long retryAt = Deadline.NEVER;
-    /// Why the last sweep has failed; empty if it has not.
-    private String failure = "";
+    /// The result of the last sweep.
+    private ConnectionSweep.Result last = ConnectionSweep.Result.NONE;
 
     /// Without `hasKernel` only the proxy has connections. `problems` receives each new failure,
     /// and an empty cause when it is over.
@@ -88,14 +88,14 @@ public final class ConnectionCleaner implements AutoCloseable {
 
     private void sweep(LiveTasks tasks) {
         ConnectionSweep.Result result =
-                new ConnectionSweep(mesh, hasKernel && tasks.usesKernel(), () -> newest).run();
+                new ConnectionSweep(mesh, hasKernel && tasks.usesKernel(), () -> newest).run(last);
         if (result.anySpared() || !result.failure().isEmpty()) {
             retryAt = Time.now() + RETRY_MS;
         }
-        if (!failure.equals(result.failure())) {
-            failure = result.failure();
-            problems.accept(Problem.Kind.CONNTRACK.of(failure));
+        if (!last.failure().equals(result.failure())) {
+            problems.accept(Problem.Kind.CONNTRACK.of(result.failure()));
         }
+        last = result;
     }
 
     /// Ends the thread, after the sweep that is in progress.

@@ -14,14 +14,15 @@ import swarm.net.kernel.Conntrack;
 import swarm.net.kernel.SilentHosts;
 import swarm.net.proxy.Mesh;
 import swarm.net.proxy.Target;
+import swarm.runtime.Time;
 
 /// Ends the connections that a [ConnectionJudge] finds stale, in the proxy and in the kernel.
 /// Without its entry in the kernel, a client's next packet reaches a live task or is refused, and
 /// either resets the connection.
 ///
-/// A quiet connection to a lost host keeps its entry. Its client would get no error, and the task
-/// could not reach it when the host returns. The proxy resets such a client instead, because it
-/// would itself answer that client's keepalives.
+/// A connection to a lost host keeps its entry while its client sends nothing, not even a
+/// keepalive. Such a client would get no error, and the task could not reach it when the host
+/// returns. The proxy resets it instead, because the proxy itself answers its keepalives.
 ///
 /// The first pass collects the hosts that need a probe. If some are silent, a second pass ends
 /// their connections. Used once, by one thread.
@@ -33,18 +34,22 @@ final class ConnectionSweep {
     private final boolean inKernel;
     private final Supplier<Optional<LiveTasks>> newest;
     private final Set<ConnectionJudge.GoneIfSilent> doubts = new LinkedHashSet<>();
-    private final Set<ConnectionJudge.GoneIfSilent> silent = new LinkedHashSet<>();
+    /// Since when each host that this sweep has found silent is so, in monotonic ms.
+    private final Map<ConnectionJudge.GoneIfSilent, Long> silent = new LinkedHashMap<>();
     private final Map<Translation, ConnectionJudge.Verdict> cache = new LinkedHashMap<>();
     /// The judge of the verdicts in `cache`; empty before the first connection.
     private Optional<ConnectionJudge> judge = Optional.empty();
     /// Why the kernel's entries were not deleted; empty if they were.
     private String failure = "";
-    /// True once a quiet connection to a suspect host was kept.
+    /// True once a quiet connection to a silent host was kept.
     private boolean anyQuiet;
 
     /// `anySpared` is true if connections to a suspect host remain, which a later sweep may end:
     /// they were quiet, or the host has answered.
-    record Result(boolean anySpared, String failure) { }
+    record Result(boolean anySpared, Map<ConnectionJudge.GoneIfSilent, Long> silentSince,
+            String failure) {
+        static final Result NONE = new Result(false, Map.of(), "");
+    }
 
     ConnectionSweep(Mesh mesh, boolean inKernel, Supplier<Optional<LiveTasks>> newest) {
         this.mesh = mesh;
@@ -52,15 +57,17 @@ final class ConnectionSweep {
         this.newest = newest;
     }
 
-    Result run() {
+    Result run(Result last) {
         pass();
         if (!doubts.isEmpty()) {
-            silent.addAll(SilentHosts.among(doubts, newest.get().flatMap(LiveTasks::self)));
+            long probedAt = Time.now();
+            SilentHosts.among(doubts, newest.get().flatMap(LiveTasks::self)).forEach(
+                    host -> silent.put(host, last.silentSince().getOrDefault(host, probedAt)));
         }
         if (!silent.isEmpty()) {
             pass();
         }
-        return new Result(anyQuiet || !silent.containsAll(doubts), failure);
+        return new Result(anyQuiet || !silent.keySet().containsAll(doubts), silent, failure);
     }
 
     private void pass() {
@@ -77,23 +84,16 @@ final class ConnectionSweep {
 
     private boolean isStale(int published, Target target) {
         return refreshJudge() && ends(judge.orElseThrow().decide(published, target.id(),
-                target.address().getHostString(), target.address().getPort()));
+                target.address().getHostString(), target.address().getPort()), 0);
     }
 
     private boolean isStale(Conntrack.Entry entry) {
         if (cache.size() == CACHED_MAX) {
             cache.clear();
         }
-        if (!refreshJudge()) {
-            return false;
-        }
-        ConnectionJudge.Verdict verdict =
-                cache.computeIfAbsent(entry.translation(), judge.orElseThrow()::decide);
-        if (entry.quiet() && verdict instanceof ConnectionJudge.GoneIfSilent) {
-            anyQuiet = true;
-            return false;
-        }
-        return ends(verdict);
+        return refreshJudge() && ends(
+                cache.computeIfAbsent(entry.translation(), judge.orElseThrow()::decide),
+                entry.quietMs());
     }
 
     /// Follows the newest tables, since a task may start during the sweep. Returns false if there
@@ -108,14 +108,21 @@ final class ConnectionSweep {
         return judge.isPresent();
     }
 
-    private boolean ends(ConnectionJudge.Verdict verdict) {
+    private boolean ends(ConnectionJudge.Verdict verdict, long quietMs) {
         return switch (verdict) {
             case ConnectionJudge.Keep _ -> false;
             case ConnectionJudge.Gone _ -> true;
             case ConnectionJudge.GoneIfSilent doubt -> {
                 doubts.add(doubt);
-                yield silent.contains(doubt);
+                yield silent.containsKey(doubt) && hasSentInVain(silent.get(doubt), quietMs);
             }
         };
+    }
+
+    /// A packet that has passed while the host was silent is the client's, and had no answer.
+    private boolean hasSentInVain(long silentSince, long quietMs) {
+        boolean hasSent = quietMs <= Time.now() - silentSince;
+        anyQuiet |= !hasSent;
+        return hasSent;
     }
 }

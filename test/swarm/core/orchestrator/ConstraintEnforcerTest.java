@@ -3,6 +3,7 @@ package swarm.core.orchestrator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -63,6 +64,9 @@ final class ConstraintEnforcerTest {
         assertEquals(TaskState.SHUTDOWN, after.desiredState());
         assertEquals(List.of(TaskState.RUNNING),
                 leader.desired(web).stream().map(Task::desiredState).toList());
+        String listed = new String(LeaderFixtures.ask(leader, "GET", "/services?status=1", "")
+                .body(), StandardCharsets.UTF_8);
+        assertTrue(listed.contains("\"RunningTasks\":0"), listed);
     }
 
     @Test void constraintsOfTheServiceCountNotThoseOfTheTask() {
