@@ -18,7 +18,7 @@ set -eu
 tree=${XDG_CACHE_HOME:-${HOME:-}/.cache}/swarm/debian-13
 readme='docker.io docker-cli iproute2 iptables make openjdk-25-jdk-headless'
 others='ufw firewalld nftables wireguard-tools wireguard-go podman curl openssh-server sudo busybox'
-others="$others systemd-resolved network-manager dhcpcd"
+others="$others systemd-resolved network-manager dhcpcd man-db"
 self=$(readlink -f "$0")
 
 fail() { echo "debian.sh: $*" >&2; exit 1; }
