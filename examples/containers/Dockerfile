@@ -9,7 +9,8 @@ RUN apt-get install -y --no-install-recommends make openjdk-25-jdk-headless
 COPY Makefile /swarm/
 COPY man /swarm/man
 COPY src /swarm/src
-RUN make -C /swarm
+# Git for Windows may have changed the ends of lines.
+RUN find /swarm -type f -exec sed -i 's/\r$//' {} + && make -C /swarm
 
 FROM host
 COPY --from=build /swarm/swarm.jar /tmp/
