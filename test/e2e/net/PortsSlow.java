@@ -172,9 +172,9 @@ class PortsSlow extends PortHosts {
         connectByIpv6();
         Lab.await("the second host has switched too",
                 () -> !net.sh(1, "iptables-save").contains("8080"));
-        for (int task = 0; task < HOSTS; task++) {
-            assertEquals("10.77.0.2", TrafficLab.seenAs(lab.client, "[fd00:77::2]:8080"));
-        }
+        // The other tasks are behind the firewall, and the proxy first waits for them.
+        Lab.await("the local task sees the address of its node",
+                () -> TrafficLab.seenAs(lab.client, "[fd00:77::2]:8080").equals("10.77.0.2"));
         cluster.node(0).swarm("update", "--port-forwarding", "kernel").ok();
         lab.awaitClientSeen("10.77.0.1:8080");
         cluster.node(2).swarm("leave").ok();
