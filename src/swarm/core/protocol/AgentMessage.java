@@ -79,12 +79,7 @@ public sealed interface AgentMessage {
     /// `wallClock` is the node's time of day, which serves only to name a wrong clock.
     /// `unreachable` has the addresses of the managers to which it cannot open a standby link.
     record Heartbeat(String session, @Since(5) Optional<Instant> wallClock,
-            @Since(9) List<String> unreachable) implements ToManager {
-        /// A heartbeat without the time.
-        public Heartbeat(String session) {
-            this(session, Optional.empty(), List.of());
-        }
-    }
+            @Since(9) List<String> unreachable) implements ToManager { }
 
     /// Reports a change of the node's engine or machine.
     @JsonName("Described") record UpdateDescription(String session, Node.Description description)
@@ -118,9 +113,9 @@ public sealed interface AgentMessage {
     /// Grants the session. The manager expects a heartbeat at least once per `heartbeatMs`.
     record Session(String session, NodeId node, long heartbeatMs) implements ToAgent { }
 
-    /// Acknowledges a heartbeat. The period applies from now on. `slackMs` is always 0.
-    @JsonName("HeartbeatHeard") record HeartbeatAck(String session, long heartbeatMs,
-            @Since(3) long slackMs) implements ToAgent { }
+    /// Acknowledges a heartbeat. The period applies from now on.
+    @JsonName("HeartbeatHeard") record HeartbeatAck(String session, long heartbeatMs)
+            implements ToAgent { }
 
     /// Acknowledges statuses after the manager has stored them.
     @JsonName("StatusesStored") record TaskStatusAck(String session, long number)
@@ -155,7 +150,7 @@ public sealed interface AgentMessage {
     /// The tasks behind the swarm's published ports, for every node: all of them, or the changes.
     /// Sent before the task changes that belong to it, so that no task is stopped while it still
     /// gets connections. Sent completely whenever all tasks are. `withdrawn` is empty in saved
-    /// routes, and from a leader of version 0.10.
+    /// routes.
     @JsonName("Published") record PortBackends(boolean all, List<Backend> backends,
             List<TaskId> gone, @Since(10) Optional<Withdrawn> withdrawn) implements ToAgent {
         /// A message that says nothing about withdrawn tasks.

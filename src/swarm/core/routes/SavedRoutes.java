@@ -14,7 +14,7 @@ import swarm.json.Since;
 /// answers has its names and ports again from these.
 ///
 /// They lack the withdrawn tasks, the nodes that are down, and the list of virtual addresses. Only
-/// a leader's present state may end connections, and version 0.10 must be able to read the files.
+/// a leader's present state may end connections.
 @Since(3)
 public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends backends,
         AgentMessage.Networks networks, List<RouteTables.LocalTask> local, List<NodeId> answered) {
@@ -22,11 +22,11 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
     ///
     /// @throws JsonException if the bytes are something else
     public static SavedRoutes fromBytes(byte[] saved) throws JsonException {
-        return RecordCodec.fromBytes(SavedRoutes.class, saved);
+        return RecordCodec.fromBytesLeniently(SavedRoutes.class, saved);
     }
 
-    /// Returns the networks, with the virtual addresses that their tasks show, and the ways out
-    /// that this node's ports show.
+    /// Returns the networks, with the virtual addresses that their tasks show. Files of 0.11.0 and
+    /// older lack the ways out, so this node's ports give these.
     AgentMessage.Networks restoredNetworks() {
         List<AgentMessage.VirtualIpUpdate> virtualIps = new ArrayList<>();
         for (AgentMessage.NetworkUpdate network : networks.networks()) {
@@ -53,7 +53,8 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
                 saved.running(), saved.attached(), saved.created(), saved.routedOut() || hasPorts);
     }
 
-    /// Leaves out what the last release would reject, such as [NetworkEndpoint#routedOut].
+    /// Leaves out the fields of this release.
+    /// COMPAT(0.13.0): write them all, because only 0.11.0 and older reject unknown fields.
     public byte[] toBytes() {
         return RecordCodec.toBytes(this, JsonView.node(Since.OLDEST_PEER));
     }

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import swarm.core.model.Problem;
 
 /// Finds what the kernel's packet filter lacks: a module, forwarding, or room for connections.
+/// Also sets how it tracks these.
 ///
 /// @param root the directory that has `proc` and `sys`
 record Netfilter(Path root) {
@@ -18,9 +19,13 @@ record Netfilter(Path root) {
     private static final String PACKAGE = "RHEL has it in the package kernel-modules-extra";
     private static final String IP_FORWARD = "net/ipv4/ip_forward";
     private static final String CONNECTIONS_MAX = "net/netfilter/nf_conntrack_max";
+    private static final String LIBERAL = "net/netfilter/nf_conntrack_tcp_be_liberal";
     /// The words of iptables for a match or a target that the kernel does not have.
     private static final Pattern NO_MODULE =
             Pattern.compile("missing kernel module|Couldn't load match");
+    /// A send buffer for about 20,000 rules. In a user namespace, iptables-nft cannot enlarge the
+    /// default one, which has to hold a whole transaction.
+    private static final long TRANSACTION_BYTES = 8 << 20;
     /// The kernel evicts entries from a full table, so a sample seldom finds it quite full.
     private static final long FULL_PERCENT = 90;
 
@@ -29,6 +34,18 @@ record Netfilter(Path root) {
     boolean filtersBridges() {
         return Files.exists(root.resolve("proc/sys/net/bridge"))
                 || Files.exists(root.resolve("sys/module/br_netfilter"));
+    }
+
+    /// Has TCP segments beyond the window translated like the others. By default they count as
+    /// invalid and keep their addresses, so their receiver resets the connection.
+    void translateStraySegments() {
+        try {
+            if (setting(LIBERAL) == 0) {
+                Files.writeString(root.resolve("proc/sys", LIBERAL), "1");
+            }
+        } catch (IOException readOnly) {
+            // A container may forbid it. Such segments are rare, and all else works.
+        }
     }
 
     /// Returns why connections fail, or [#NONE]. Each interface in `own` has to forward packets,
@@ -88,9 +105,24 @@ record Netfilter(Path root) {
         }
     }
 
-    /// Returns a failure of iptables, with the remedy if the cause is a missing module.
+    /// Returns the failure of a program, with the remedy if the cause is something that the kernel
+    /// lacks.
     static Problem withRemedy(String failure) {
-        return Problem.Kind.NETWORKS.of(failure).withRemedy(
-                NO_MODULE.matcher(failure).find() ? "Install the module (" + PACKAGE + ")." : "");
+        return Problem.Kind.NETWORKS.of(failure).withRemedy(remedy(failure));
+    }
+
+    private static String remedy(String failure) {
+        if (NO_MODULE.matcher(failure).find()) {
+            return "Install the module (" + PACKAGE + ").";
+        }
+        if (failure.contains("Unknown device type")) {
+            return "Run `modprobe vxlan` there, or for a container on its host (Ubuntu on a "
+                    + "Raspberry Pi has it in the package linux-modules-extra-raspi).";
+        }
+        if (failure.contains("Message too long")) {
+            return "Run `sysctl -w net.core.wmem_default=" + TRANSACTION_BYTES + "` on the "
+                    + "container's host, and set the same in its /etc/sysctl.d.";
+        }
+        return "";
     }
 }

@@ -31,6 +31,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.Version;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.protocol.TestMessages;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
 import swarm.core.store.Store;
@@ -267,7 +268,7 @@ public final class LargeSite {
         Agent agent = byNode.get(task.nodeId().orElseThrow());
         agent.states.put(task.id(), TaskState.FAILED);
         agent.unreported.add(task.id());
-        agent.receive(new AgentMessage.HeartbeatAck(agent.session, 0, 0));
+        agent.receive(new AgentMessage.HeartbeatAck(agent.session, 0));
     }
 
     /// Returns how many of the tasks run and are meant to.
@@ -315,7 +316,7 @@ public final class LargeSite {
         if (now >= heartbeatAt) {
             heartbeatAt = now + 1_000;
             agents.stream().filter(agent -> !agent.session.isEmpty())
-                    .forEach(agent -> agent.send(new AgentMessage.Heartbeat(agent.session)));
+                    .forEach(agent -> agent.send(TestMessages.heartbeat(agent.session)));
         }
         for (int left = inbox.size(); left > 0; left--) {
             step(inbox.removeFirst());
