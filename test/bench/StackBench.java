@@ -16,7 +16,7 @@ import swarm.runtime.IoAction;
 /// engines show its result. Our swarm, Docker's and the engines alone take turns, on new hosts.
 ///
 /// `N` is the number of rounds. `FORM` selects one side, or `clients` for [LostHostClients].
-/// `hosts-10` and `hosts-20` are [ManyHosts].
+/// `hosts-10` and `hosts-20` are [ManyHosts], and `applications` is [ApplicationBench].
 final class StackBench {
     static final String PROGRAM = "trap exit TERM; sleep 1d & wait";
 
@@ -41,24 +41,28 @@ final class StackBench {
         Argument form = new Argument("FORM", System.getProperty("bench.form", ""));
         List<String> forms = form.word().isEmpty() && size == RunSize.FULL ? SIDES
                 : form.among(List.of("swarm", "docker", "engine", "clients", "hosts-10",
-                        "hosts-20"));
+                        "hosts-20", "applications"));
         long rounds = new Argument("N", System.getProperty("bench.n", ""))
                 .number(1, 100, size.of(3, 1));
         if (form.word().startsWith("hosts-")) {
             return ManyHosts.run(form.word().equals("hosts-10") ? 10 : 20, rounds, size);
         }
+        if (form.word().equals("applications")) {
+            return ApplicationBench.run(size);
+        }
         StackBench bench = new StackBench(size);
         try (Installation installed = Installation.make()) {
             for (int round = 0; round < rounds; round++) {
                 for (String each : forms) {
-                    if (!each.startsWith("hosts-")) {
+                    if (SIDES.contains(each) || each.equals("clients")) {
                         bench.measure(each, installed);
                     }
                 }
             }
         }
         return "on Docker " + bench.version + ", s, medians of " + rounds + " rounds in turn\n"
-                + bench.table() + (size == RunSize.SMOKE ? ManyHosts.run(HOSTS, 1, size) : "");
+                + bench.table() + (size == RunSize.FULL ? ""
+                        : ManyHosts.run(HOSTS, 1, size) + ApplicationBench.run(size));
     }
 
     private void measure(String form, Installation installed) throws IOException {

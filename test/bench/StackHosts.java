@@ -43,7 +43,7 @@ final class StackHosts implements AutoCloseable {
         this.program = program;
     }
 
-    private boolean isOurs() {
+    boolean isOurs() {
         return !program.isEmpty();
     }
 
@@ -90,6 +90,38 @@ final class StackHosts implements AutoCloseable {
             daemons.get(host).kill();
         }
         engines.halt(host, "TERM");
+    }
+
+    /// Kills all that runs on a host whose cable is out, and empties its kernel. Its disk loses
+    /// nothing.
+    void cutPower(int host) throws IOException {
+        List<ProcessHandle> running = new ArrayList<>();
+        for (String pid : CommandResult.run("ip", "netns", "pids", engines.net().name(host)).ok()
+                .lines()) {
+            ProcessHandle.of(Long.parseLong(pid)).ifPresent(process -> {
+                running.add(process);
+                process.descendants().forEach(running::add);
+            });
+        }
+        if (isOurs()) {
+            daemons.get(host).kill();
+        }
+        engines.halt(host, "KILL");
+        running.forEach(ProcessHandle::destroyForcibly);
+        CommandResult.run("sh", "-ec", "cut -d' ' -f2 /proc/mounts | grep \"^$0/\" | sort -r "
+                + "| xargs -rn1 umount -l; rm -rf $0/exec",
+                engines.dataRoot(host).getParent().toString()).ok();
+        engines.net().reset(host);
+    }
+
+    /// Restarts the process that has a host's membership. Docker's ends its containers for that.
+    void restartDaemon(int host) throws IOException {
+        if (isOurs()) {
+            daemons.get(host).stop();
+            startDaemon(host);
+        } else {
+            engines.restart(host);
+        }
     }
 
     /// Starts the engine and then the daemon, as systemd does.

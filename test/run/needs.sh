@@ -3,9 +3,9 @@
 #
 #     needs.sh build    install the missing packages of the build
 #     needs.sh gate     install those of the gate, and unpack Debian 13's engine, client and buildx
-#     needs.sh soak     unpack these, the newest engine and client, Compose, Traefik and a Debian 13, and name the
-#                       missing packages. Some of them start servers, so the user decides. Always
-#                       succeeds: the items that lack something fail.
+#     needs.sh soak     unpack these, the newest engine and client, Compose, Traefik, Valkey and a Debian 13,
+#                       and name the missing packages. Some of them start servers, so the user decides.
+#                       Always succeeds: the items that lack something fail.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
@@ -19,7 +19,7 @@ gate='git:git dockerd:docker.io /usr/bin/docker:docker.io iptables:iptables nft:
     /usr/lib/jvm/java-*-openjdk-*/bin/java:default-jre-headless udevadm:udev'
 soak='chromium:chromium qemu-x86_64:qemu-user debootstrap:debootstrap
     promtool:prometheus /usr/lib/postgresql/*/bin/pgbench:postgresql
-    haproxy:haproxy nginx:nginx-light wrk:wrk'
+    haproxy:haproxy nginx:nginx-light wrk:wrk etcd:etcd-server'
 
 # Sets `missing` to the packages of the list $1 that are not installed.
 find_missing() {
@@ -67,6 +67,7 @@ soak)
     fetch sid docker-compose
     fetch sid docker-buildx
     fetch_conda traefik 3 traefik
+    fetch_conda valkey-server 9 valkey-server
     fetch_conda docker-cli 29 docker
     sh test/e2e/debian.sh fetch
     find_missing "$build $gate $soak"
