@@ -33,8 +33,16 @@ class GuideSoak {
     static final Path PAGE = TestPaths.dir().resolveSibling("man/swarm-guide.7");
     /// The title of the recipe by which the hosts are installed.
     static final String BUNDLE = "HOSTS WITHOUT JAVA";
-    private static final Path TRAEFIK = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME",
-            System.getenv("HOME") + "/.cache"), "swarm/traefik/bin/traefik");
+    private static final Path CACHE = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME",
+            System.getenv("HOME") + "/.cache"), "swarm");
+    private static final Path TRAEFIK = CACHE.resolve("traefik/bin/traefik");
+    private static final Path VALKEY = CACHE.resolve("valkey-server");
+    /// Packs Valkey in `$0` with its libraries as the files of an image, into `$1`.
+    private static final String PACK_VALKEY = """
+            cd "$0"; programs='bin/valkey-server bin/valkey-cli'
+            tar -chf "$1" --hard-dereference $programs \
+            $(ldd $programs | grep -o '/[^ ]* (' | sed 's/ (//; s|.*/bin/\\.\\./||' | sort -u)
+            """;
     /// The addresses of the client, which is the hosts' router: in their subnet, and outside it.
     private static final String INSIDE = "10.77.0.200";
     private static final String OUTSIDE = "192.0.2.7";
@@ -44,7 +52,8 @@ class GuideSoak {
             apt-get install -y --no-install-recommends curl
             tar -ch traefik /lib*/ld-linux* | docker import -c 'ENTRYPOINT ["/traefik"]' - \
             traefik:v3
-            rm traefik
+            docker import valkey.tar valkey/valkey:9
+            rm traefik valkey.tar
             """;
     /// Counts what a host sends on the LAN, except ICMP, ssh, TLS, WireGuard and its answers.
     private static final String COUNT_CLEAR = """
@@ -76,7 +85,7 @@ class GuideSoak {
     private static CommandResult last;
 
     @BeforeAll static void startThreeHosts() throws IOException {
-        TestEngine.need(DebianHost.isFetched() && Files.exists(TRAEFIK),
+        TestEngine.need(DebianHost.isFetched() && Files.exists(TRAEFIK) && Files.exists(VALKEY),
                 "this needs `sh test/run/needs.sh soak`");
         Recipe.read(PAGE).forEach(recipe -> UNTRIED.put(recipe.title(), recipe));
         dir = TempDirectory.make("swg");
@@ -88,6 +97,8 @@ class GuideSoak {
             net.sh(host, "ip route add default via " + INSIDE);
         }
         Files.copy(TRAEFIK, Files.createDirectories(node(4).file("/root")).resolve("traefik"));
+        CommandResult.run("sh", "-ec", PACK_VALKEY, VALKEY.toString(),
+                node(4).file("/root/valkey.tar").toString()).ok();
         node(4).installFromBundle();
         node(4).installSsh();
         node(4).sh(PREPARE);
@@ -200,6 +211,17 @@ class GuideSoak {
         assertEquals("404 page not found", node(2).sh("curl -s " + node(2).address()));
     }
 
+    @Order(8)
+    @Test void clusterOfThreeSurvivesTheLossOfAllItsTasks() throws IOException {
+        follow("A CLUSTER OF THREE");
+        String client = "swarm exec kv.1 valkey-cli -c ";
+        // Another member has the slot of this key.
+        Lab.await("it takes a key", () -> node(1).run(client + "set a 1").text().equals("OK"));
+        node(1).sh("swarm service scale kv=0 && swarm service scale kv=3");
+        Lab.await("it has the key", () -> node(1).run(client + "get a").text().equals("1"));
+        node(1).sh("swarm service rm kv");
+    }
+
     /// Docker's published ports are not tried, because they need a kernel with IPVS.
     @Order(9)
     @Test void siteGoesBackToDockerWithItsData() throws IOException {
@@ -210,6 +232,10 @@ class GuideSoak {
 
     @Order(10)
     @Test void siteMovesInAndItsPortIsClosedToStrangers() throws IOException {
+        for (DebianHost host : HOSTS.subList(0, MANAGERS)) {
+            // The recipe begins with a new installation, and the way back has disabled the unit.
+            host.sh("systemctl enable --now swarm");
+        }
         follow("MOVE IN FROM DOCKER");
         node(1).sh("docker swarm update --dispatcher-heartbeat 5s");
         awaitSite();

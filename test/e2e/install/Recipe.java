@@ -19,7 +19,7 @@ record Recipe(String title, List<Command> commands) {
             Pattern.compile("(?ms)^(?:\\.IR (\\S+) :\n\\.PP\n)?\\.EX\n(.*?)^\\.EE$");
     private static final String PROMPT = "(?m)^(?=(all|node[\\d,]+)\\$ )";
     private static final Pattern READS = Pattern.compile(
-            "(curl|swarm status|docker ps|\\w+ (node|service) (ls|inspect))\\b.*");
+            "(curl|swarm status|docker ps|\\w+ (node|service) (ls|inspect)|.* cluster info)\\b.*");
 
     /// @param hosts the numbers in the names of the hosts
     /// @param shown lines of the output, in which `...` stands for any text
