@@ -28,7 +28,8 @@ final class ApplicationBench {
         try (ApplicationTour tour = new ApplicationTour(Optional.empty(), present)) {
             dockers = tour.play(events);
         }
-        StringBuilder table = new StringBuilder("the longest gap in s (failed writes)\n");
+        StringBuilder table =
+                new StringBuilder("the longest gap in s (failed writes); * has stayed broken\n");
         table.append(row("", events.stream().map(event -> event.name().toLowerCase(Locale.ROOT))));
         for (Application application : wanted) {
             if (present.contains(application)) {
@@ -42,9 +43,8 @@ final class ApplicationBench {
     }
 
     private static Stream<String> cells(Map<Event, Outcome> outcomes) {
-        return outcomes.values().stream().map(outcome -> outcome.harm().isPresent() ? "broken"
-                : String.format(Locale.ROOT, "%.1f (%d)", outcome.gapSeconds(),
-                        outcome.failures()));
+        return outcomes.values().stream().map(outcome -> String.format(Locale.ROOT, "%s%.1f (%d)",
+                outcome.harm().isPresent() ? "*" : "", outcome.gapSeconds(), outcome.failures()));
     }
 
     private static String row(String title, Stream<String> cells) {

@@ -47,6 +47,7 @@ record ApplicationStack(Application application, String name, Path dir, StackHos
 
     /// Returns the longest time without an acknowledged write, from a time until now.
     double gapSeconds(long fromMs) throws IOException {
+        long nowMs = System.currentTimeMillis();
         long lastMs = fromMs;
         long longestMs = 0;
         for (Line line : since(fromMs)) {
@@ -55,7 +56,7 @@ record ApplicationStack(Application application, String name, Path dir, StackHos
                 lastMs = line.atMs();
             }
         }
-        return longestMs / 1e3;
+        return Math.max(longestMs, nowMs - lastMs) / 1e3;
     }
 
     int failures(long fromMs) throws IOException {
