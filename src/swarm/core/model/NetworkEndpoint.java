@@ -9,15 +9,16 @@ import swarm.json.Since;
 /// are the service's own, for names that the swarm does not have. If `attached` is set, this is not
 /// a task, but a container that a user has started; it is `created` once its engine has listed it.
 /// `routedOut` is set on an internal network, if a network of its engine gives the task a way out.
+/// A task is `waiting` before its start if its predecessor may still run with the same address.
 public record NetworkEndpoint(TaskId task, String address, NodeId node, String host,
         List<String> names, List<String> serviceNames, String virtualIp, List<String> nameservers,
         boolean running, boolean attached, @Since(3) boolean created,
-        @Since(10) boolean routedOut) {
+        @Since(10) boolean routedOut, @Since(11) boolean waiting) {
 
     public NetworkEndpoint(TaskId task, String address, NodeId node, String host,
             List<String> names, List<String> serviceNames, String virtualIp,
             List<String> nameservers, boolean running, boolean attached, boolean created) {
         this(task, address, node, host, names, serviceNames, virtualIp, nameservers, running,
-                attached, created, false);
+                attached, created, false, false);
     }
 }

@@ -17,11 +17,13 @@ import swarm.core.model.NetworkAttachment;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskSpec;
+import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.TemplateExpansion;
 import swarm.core.protocol.AgentMessage;
@@ -194,7 +196,8 @@ final class NetworkEndpoints {
                     serviceNames(task.serviceName(), task.spec(), network),
                     service.flatMap(found -> found.virtualIp(network)).orElse(""), nameservers,
                     running, false, false,
-                    attached.network().spec().internal() && isRoutedOut(task))));
+                    attached.network().spec().internal() && isRoutedOut(task),
+                    Storage.concerns(task) && task.state().before(TaskState.STARTING))));
         }
         return endpoints;
     }

@@ -90,11 +90,12 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         return attached.find(node.text());
     }
 
-    /// Returns the task at an address. If two have the same one, that is because an agent without a
-    /// manager has started a task again whose address was assigned anew; the running task counts.
+    /// Returns the task at an address. Of two, the one that serves counts, or else the one that has
+    /// started. A slot's next task waits with the address of its predecessor, and an agent without
+    /// a manager may start a task again whose address was assigned anew.
     public Optional<NetworkEndpoint> at(String address) {
         return addresses.find(address).stream()
-                .reduce((first, later) -> later.running() ? later : first);
+                .reduce((first, later) -> later.running() || first.waiting() ? later : first);
     }
 
     /// Whether an endpoint is the one that counts [#at] its address.

@@ -50,7 +50,8 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
         boolean hasPorts = local.stream().anyMatch(own -> own.task().equals(saved.task()));
         return new NetworkEndpoint(saved.task(), saved.address(), saved.node(), saved.host(),
                 saved.names(), saved.serviceNames(), saved.virtualIp(), saved.nameservers(),
-                saved.running(), saved.attached(), saved.created(), saved.routedOut() || hasPorts);
+                saved.running(), saved.attached(), saved.created(), saved.routedOut() || hasPorts,
+                saved.waiting());
     }
 
     /// Leaves out the fields of this release.

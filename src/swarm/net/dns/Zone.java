@@ -107,11 +107,21 @@ public final class Zone {
         return List.copyOf(addresses);
     }
 
-    /// Returns the addresses of the containers that have a name themselves, and are in no stack.
+    /// Returns the addresses of the containers and the serving services that have a name, and are
+    /// in no stack.
     List<String> outsideStacks(String name) {
-        return readings(name).flatMap(each -> containers(each).stream())
-                .filter(container -> stack(container).equals(ANY_STACK))
-                .map(NetworkEndpoint::address).toList();
+        TreeSet<String> addresses = new TreeSet<>();
+        readings(name).forEach(each -> {
+            containers(each).stream().filter(Zone::isOutsideStacks)
+                    .forEach(container -> addresses.add(container.address()));
+            serving(tasks(ANY_STACK, each)).stream().filter(Zone::isOutsideStacks)
+                    .forEach(task -> addresses.add(serviceAddress(task)));
+        });
+        return List.copyOf(addresses);
+    }
+
+    private static boolean isOutsideStacks(NetworkEndpoint endpoint) {
+        return stack(endpoint).equals(ANY_STACK);
     }
 
     /// Returns a name, and then the same without the network's. A service may have the name of its
@@ -139,11 +149,13 @@ public final class Zone {
         List<NetworkEndpoint> ofService = tasks(stack, name);
         List<NetworkEndpoint> ofTasks = tasks(stack, afterTasks(name));
         boolean known = !addresses.isEmpty() || !ofService.isEmpty() || !ofTasks.isEmpty();
-        for (NetworkEndpoint task : serving(ofService)) {
-            addresses.add(task.virtualIp().isEmpty() ? task.address() : task.virtualIp());
-        }
+        serving(ofService).forEach(task -> addresses.add(serviceAddress(task)));
         serving(ofTasks).forEach(task -> addresses.add(task.address()));
         return known ? Optional.of(List.copyOf(addresses)) : Optional.empty();
+    }
+
+    private static String serviceAddress(NetworkEndpoint task) {
+        return task.virtualIp().isEmpty() ? task.address() : task.virtualIp();
     }
 
     private List<NetworkEndpoint> serving(List<NetworkEndpoint> tasks) {

@@ -27,7 +27,7 @@ class SavedRoutesTest {
 
     private static NetworkEndpoint task(String name, String address, boolean routedOut) {
         return new NetworkEndpoint(new TaskId(name), address, new NodeId("n1"), "10.77.0.1",
-                List.of(), List.of(name), "", List.of(), true, false, false, routedOut);
+                List.of(), List.of(name), "", List.of(), true, false, false, routedOut, false);
     }
 
     private static SavedRoutes routes() {

@@ -188,6 +188,26 @@ final class NamesTest {
         assertEquals("[10.0.2.2]", addresses(CLIENT, "web").toString(), "on another network");
     }
 
+    @Test void ownStackWithoutTasksGivesWayToAServiceOutsideAllStacks() {
+        follow(with(Tables.table(front.network(), task("a", "app", 11),
+                Tables.web(2, "10.0.1.12", 2, "10.0.1.2")), 3, "a_web", "web"));
+        assertEquals("[10.0.1.2]", addresses(CLIENT, "web").toString());
+    }
+
+    @Test void stoppingTaskKeepsItsNamesWhileItsSuccessorWaitsWithItsAddress() {
+        for (int successor : List.of(1, 3)) {
+            NetworkEndpoint old = Tables.stopping(Tables.web(2, CLIENT, 1, ""));
+            NetworkEndpoint next = new NetworkEndpoint(new TaskId("t" + successor), CLIENT,
+                    old.node(), old.host(), List.of(), old.serviceNames(), "", List.of(), false,
+                    false, false, false, true);
+            names = new Names(List.of(Tables.table(front.network(), old, next),
+                    Tables.table(TestObjects.network("former", 2, false),
+                            Tables.stopping(Tables.web(2, "10.0.2.11", 1, "")),
+                            Tables.web(4, "10.0.2.14", 2, ""))));
+            assertEquals("[10.0.2.14]", addresses(CLIENT, "host4").toString());
+        }
+    }
+
     @Test void ownStackComesFirstWithoutTasksButHidesNoContainer() {
         NetworkTable table = Tables.table(front.network(), task("a", "web", 11),
                 task("b", "db", 14), task("c", "web", 15), Tables.web(2, "10.0.1.12", 2, ""));
