@@ -80,8 +80,13 @@ public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> man
 
     /// Waits for the manager's reply for as long as it sends heartbeats.
     private static RpcReply ask(Link link, RpcRequest request) throws IOException {
+        // COMPAT(0.13.0): every leader sends heartbeats, so drop this branch and REPLY_MS.
+        if (link.release() < ImageForwarder.HEARTBEATS_SINCE) {
+            RpcReply reply = RpcClient.ask(link, request, REPLY_MS);
+            link.expectHeartbeats();
+            return reply;
+        }
         link.expectHeartbeats();
-        return RpcClient.ask(link, request,
-                link.release() >= ImageForwarder.HEARTBEATS_SINCE ? Deadline.NEVER : REPLY_MS);
+        return RpcClient.ask(link, request, Deadline.NEVER);
     }
 }

@@ -6,20 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import swarm.core.api.ImageChoice;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.View;
 import swarm.io.transport.StreamBroker;
+import swarm.runtime.Deadline;
 import swarm.runtime.Time;
 
 /// Finds the image that a name without a digest stands for, on the leader. It asks each manager for
 /// the image that was built or pulled there. Received copies do not count: they may be outdated.
-/// Nor does a manager that is silent, because the task that is updated has already stopped.
+/// Nor does a slow manager if another has the image, because the task that is updated has
+/// already stopped.
 record LatestImage(StreamBroker streams, View view) {
     /// How long a manager without a link is awaited. After an election all nodes connect again.
     private static final long LINK_MS = 3_000;
+    /// How long the other managers are awaited if one has the image.
+    private static final long OTHERS_MS = 5_000;
     private static final long POLL_MS = 50;
 
     /// Returns the image; empty if no other manager answers that it has one.
@@ -38,7 +43,15 @@ record LatestImage(StreamBroker streams, View view) {
                         work -> Thread.ofVirtual().name("image").start(work)));
             }
         }
-        return answers.stream().flatMap(answer -> answer.join().stream()).toList();
+        long othersUntil = Time.now() + OTHERS_MS;
+        Time.poll(Deadline.NEVER, POLL_MS, () -> answers.stream().allMatch(Future::isDone)
+                || Time.now() >= othersUntil && !received(answers).isEmpty());
+        return received(answers);
+    }
+
+    private static List<ImageChoice.Candidate> received(
+            List<CompletableFuture<List<ImageChoice.Candidate>>> answers) {
+        return answers.stream().flatMap(answer -> answer.getNow(List.of()).stream()).toList();
     }
 
     /// Returns the manager's image, if it has one.
