@@ -1,10 +1,14 @@
 package swarm.core.model;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /// The words for a task in the daemon's log. The text of its error can quote a secret, so it is
 /// logged only on the task's node, and only if it says why the task cannot start.
 public final class LoggedTask {
+    /// An option of a mount, such as one of CIFS. Older engines quote it.
+    private static final Pattern PASSWORD = Pattern.compile("(?i)((?:pass|secret)\\w*=)[^,]*");
+
     private LoggedTask() { }
 
     /// Returns the name of a task's slot: `web.1`, or `web.node2` in a global service.
@@ -39,8 +43,8 @@ public final class LoggedTask {
         String err = status.err();
         boolean isLogged = err.isEmpty() || Phrases.saysOnlyExit(err, exitCode(status))
                 || precedesStart(status) && !Phrases.saysExpansionFailed(err);
-        TaskStatus plain = status.withErr(
-                isLogged ? err : kind(status) + "; see `swarm service ps --no-trunc`");
+        TaskStatus plain = status.withErr(isLogged ? PASSWORD.matcher(err).replaceAll("$1***")
+                : kind(status) + "; see `swarm service ps --no-trunc`");
         return status.problem().map(problem -> problem.withCause("").withRemedy(""))
                 .map(plain::explainedBy).orElse(plain);
     }

@@ -59,7 +59,7 @@ public final class Phrases {
 
     /// Whether the error of a task is that of a template, which can quote a secret.
     static boolean saysExpansionFailed(String error) {
-        return error.startsWith("expanding ");
+        return error.startsWith("expanding ") || error.startsWith("the template ");
     }
 
     /// Whether the error of a task is Docker's for this exit code, and nothing more.

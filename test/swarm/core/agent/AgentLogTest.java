@@ -26,6 +26,13 @@ final class AgentLogTest {
         return TaskStatus.of(Instant.EPOCH, state, "");
     }
 
+    @Test void passwordOfAMountAndTheNameThatATemplateHasComputedAreNotLogged() {
+        for (String error : List.of("mount //nas, data: username=a,password=hunter 2,vers=3",
+                "the template page names hunter 2, which the task does not have")) {
+            assertFalse(line(in(TaskState.REJECTED).withErr(error)).contains("hunter"), error);
+        }
+    }
+
     @Test void reasonWhyATaskCannotStartIsLogged() {
         for (TaskStatus status : List.of(
                 in(TaskState.REJECTED).withErr("bind source path does not exist: /nas"),
