@@ -59,11 +59,14 @@ class PortsSlow extends PortHosts {
                 "for i in $(seq 9); do wget -q -O - http://web/; done").ok().lines()).size());
     }
 
-    /// The rule is that of an engine without docker-proxy.
+    /// The rules are those of an engine without docker-proxy, and of a strict firewall.
     @Order(2)
     @Test void ipv6ClientAppearsWithTheNodesAddressInTheTunnel() throws IOException {
         String rule = " POSTROUTING -o br-vx+ -m addrtype --src-type LOCAL -j MASQUERADE";
         net.sh(1, "iptables -t nat -A" + rule);
+        String reserved = " INPUT %s -i br-vx+ -d 240.0.0.0/5 -j DROP";
+        String first = net.sh(1, "iptables -S INPUT | grep -c -e '^-P' -e SWARM");
+        net.sh(1, "iptables -I" + reserved.formatted(first));
         connectByIpv6();
         String node = net.sh(1, "ip -4 -o addr show swarm0 | grep -o '240[0-9.]*'");
         assertEquals(node, TrafficLab.seenAs(lab.client, "[fd00:77::2]:9080"));
@@ -72,7 +75,7 @@ class PortsSlow extends PortHosts {
             assertEquals(node, TestNetwork.sh(lab.client,
                     TrafficLab.PEER + "udp fd00:77::2 8082 40").ok().text());
         }
-        net.sh(1, "iptables -t nat -D" + rule);
+        net.sh(1, "iptables -t nat -D" + rule + "; iptables -D" + reserved.formatted(""));
         String gateway = lab.exec(1, "echo", "ip route | awk '/^default/ {print $3}'").ok().text();
         assertEquals(gateway, TrafficLab.seenAs(net.on(1), "[::1]:9080"), "a client on loopback");
     }

@@ -389,6 +389,9 @@ final class PortRules {
 
     private void admitInside() {
         rules.enter("filter", "INPUT", IS_INSIDE, OWNER + "-INSIDE").add("-j ACCEPT");
+        // The replies to the proxy, for a host that drops reserved addresses.
+        rules.enter("filter", "INPUT", "-m connmark --mark " + LOCAL, OWNER + "-PROXY")
+                .add("-d " + self().calledBy(0) + " -j ACCEPT");
     }
 
     /// Lets the tunnel reach tasks, and nothing else.
