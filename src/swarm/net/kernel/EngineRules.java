@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import swarm.core.model.Problem;
 import swarm.runtime.Subprocess;
 
@@ -13,6 +14,9 @@ import swarm.runtime.Subprocess;
 public final class EngineRules {
     /// Exists while firewalld runs, and perhaps afterwards.
     private static final Path FIREWALLD = Path.of("/run/firewalld");
+    /// A rule by which the operator forwards everything, or the packets of the tunnel.
+    private static final Pattern ADMITS_TUNNEL =
+            Pattern.compile("-A (FORWARD|DOCKER-USER)( -o " + PortTunnel.DEVICE + ")? -j ACCEPT");
     /// The tables of the legacy iptables. Its program would create those that it is asked for.
     private static final Path LEGACY_TABLES = Path.of("/proc/self/net/ip_tables_names");
 
@@ -61,9 +65,10 @@ public final class EngineRules {
         if (Subprocess.find(iptables).isEmpty()) {
             return false;
         }
-        String chain = Command.run("", iptables, "--wait", "-S", "FORWARD").output();
-        return chain.contains("-P FORWARD DROP") && chain.contains(" -j DOCKER")
-                && !chain.contains(" -j " + Ruleset.AFTER_USER);
+        String rules = Command.run("", iptables, "--wait", "-S").output();
+        return rules.contains("-P FORWARD DROP") && rules.contains(" -j DOCKER")
+                && !rules.contains(" -j " + Ruleset.AFTER_USER)
+                && !ADMITS_TUNNEL.matcher(rules).find();
     }
 
     /// Whether the output of `iptables-save` shows what [#gone] looks for. If not, the rules may

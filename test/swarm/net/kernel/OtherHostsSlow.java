@@ -89,6 +89,13 @@ class OtherHostsSlow {
                 "`update-alternatives --set iptables /usr/sbin/iptables-legacy`"), lines::toString);
     }
 
+    @Test void otherVariantIsNoProblemIfTheOperatorAcceptsEverythingThere() throws IOException {
+        replace("iptables-save", "exec iptables-nft-save");
+        replace("iptables-restore", "exec iptables-nft-restore \"$@\"");
+        assertEquals(FINE, play(engineRules("legacy") + "; iptables-legacy -P FORWARD DROP; "
+                + "iptables-legacy -A FORWARD -j ACCEPT", CHECK).getLast());
+    }
+
     @Test void engineInNftIsNamedToADaemonWithTheLegacyIptables() throws IOException {
         replace("iptables-save", "exec iptables-legacy-save");
         replace("iptables-restore", "exec iptables-legacy-restore \"$@\"");
