@@ -61,6 +61,6 @@ done
 # The daemon must also start if the record's disk is full.
 if [ -z "$mount" ]; then
     rm -f $record
-elif ! was_mounted "$mount"; then
+elif ! was_mounted "$mount" || ! is_same_state; then
     printf '%s\n' "$mount" "$(identity)" > $record && sync $record
 fi || true

@@ -52,6 +52,7 @@ class AwaitMountSlow {
     @Test void sameDirectoryNeedsNoMount() throws IOException {
         assertEquals("starts starts", boots("""
                 export SWARM_DATA_DIR=/var/lib/disk/swarm; mkdir $SWARM_DATA_DIR
+                echo /var/lib/disk > swarm-mount
                 mount --bind disk disk; boot
                 umount disk; boot
                 """));
