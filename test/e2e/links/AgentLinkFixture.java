@@ -1,8 +1,6 @@
 package e2e.links;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,8 +28,8 @@ import swarm.io.transport.ManagerLink;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.FrameChannel;
 import swarm.io.wire.Link;
-import swarm.io.wire.LinkServer;
 import swarm.io.wire.TestLinks;
+import swarm.io.wire.TestServer;
 
 /// `AgentLinks` without managers and `ManagerLink`s without agents. Queues collect the input that
 /// managers and agents would get.
@@ -46,7 +44,7 @@ final class AgentLinkFixture {
     /// A manager's link server and its `AgentLinks`.
     final class TestManager {
         final AgentLinks agentLinks;
-        final LinkServer server;
+        final TestServer server;
         private final BlockingQueue<ManagerInput> received = new LinkedBlockingQueue<>();
         private final Semaphore ends = new Semaphore(0);
         private final List<Link> links = new CopyOnWriteArrayList<>();
@@ -54,8 +52,8 @@ final class AgentLinkFixture {
         private TestManager(String id) throws IOException {
             agentLinks = new AgentLinks(received::add);
             Tls tls = tls(id);
-            server = LinkServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    TestLinks.config(tls), (_, _) -> Optional.empty(), this::serve, _ -> { });
+            server = TestLinks.PATIENT.open("127.0.0.1", tls, (_, _) -> Optional.empty(),
+                    this::serve, _ -> { });
         }
 
         String addr() {

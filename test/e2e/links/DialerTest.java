@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -31,10 +30,10 @@ import org.junit.jupiter.api.Timeout;
 import swarm.ca.Tls;
 import swarm.io.wire.Dialer;
 import swarm.io.wire.Link;
-import swarm.io.wire.LinkServer;
 import swarm.io.wire.Protocol;
 import swarm.io.wire.RefusedException;
 import swarm.io.wire.TestLinks;
+import swarm.io.wire.TestServer;
 import swarm.runtime.Time;
 
 /// Each kind of dial failure has its own message, which names the address.
@@ -221,7 +220,7 @@ final class DialerTest {
 
     private String portSince(Duration ago) throws IOException {
         Tls tls = fixture.tls(fixture.identity(MANAGER, Instant.now().minus(ago)));
-        return LinkFixture.addr(fixture.opened(TestLinks.PATIENT.open(LinkFixture.loopback(0), tls,
+        return LinkFixture.addr(fixture.opened(TestLinks.PATIENT.open("127.0.0.1", tls,
                 (protocol, peer) -> Optional.empty(), LinkFixture::echo, fixture.errors::add)));
     }
 
@@ -251,7 +250,7 @@ final class DialerTest {
 
     @Test void workerIsDialedBackButGetsNoRequests() throws IOException {
         String addr =
-                LinkFixture.addr(fixture.opened(TestLinks.PATIENT.open(LinkFixture.loopback(0),
+                LinkFixture.addr(fixture.opened(TestLinks.PATIENT.open("127.0.0.1",
                 fixture.tls(WORKER), (protocol, peer) -> Optional.empty(), LinkFixture::echo,
                 fixture.errors::add)));
         for (Protocol protocol : List.of(Protocol.ASK, Protocol.AGENT, Protocol.RAFT)) {
@@ -263,7 +262,7 @@ final class DialerTest {
     }
 
     @Test void refusalHasTheReasonOfTheAccessCheck() throws IOException {
-        LinkServer server =
+        TestServer server =
                 fixture.server(TestLinks.PATIENT, (protocol, peer) -> Optional.of("not today"),
                 LinkFixture::echo);
         fails(RefusedException.class, "ADDR refuses: not today", LinkFixture.addr(server),
@@ -281,7 +280,7 @@ final class DialerTest {
     }
 
     @Test void bracketsRequireAnIpv6Address() throws IOException {
-        LinkServer server = fixture.opened(TestLinks.PATIENT.open(new InetSocketAddress("::1", 0),
+        TestServer server = fixture.opened(TestLinks.PATIENT.open("::1",
                 fixture.tls(MANAGER), (protocol, peer) -> Optional.empty(), LinkFixture::echo,
                 fixture.errors::add));
         Link link = fixture.dial("[::1]:" + server.port(), Protocol.AGENT, fixture.tls(WORKER));

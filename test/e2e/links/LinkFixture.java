@@ -30,6 +30,7 @@ import swarm.io.wire.Link;
 import swarm.io.wire.LinkServer;
 import swarm.io.wire.Protocol;
 import swarm.io.wire.TestLinks;
+import swarm.io.wire.TestServer;
 
 /// The identities of a swarm, link servers on loopback and their clients, all in this process.
 /// `close` closes everything that was opened.
@@ -77,13 +78,13 @@ final class LinkFixture implements AutoCloseable {
     }
 
     /// A manager's link server that accepts every client, with limits that no test reaches.
-    LinkServer server(LinkServer.LinkHandler handler) throws IOException {
+    TestServer server(LinkServer.LinkHandler handler) throws IOException {
         return server(TestLinks.PATIENT, (protocol, peer) -> Optional.empty(), handler);
     }
 
-    LinkServer server(TestLinks limits, LinkServer.AccessCheck accessCheck,
+    TestServer server(TestLinks limits, LinkServer.AccessCheck accessCheck,
             LinkServer.LinkHandler handler) throws IOException {
-        return opened(limits.open(loopback(0), tls(MANAGER), accessCheck, handler, errors::add));
+        return opened(limits.open("127.0.0.1", tls(MANAGER), accessCheck, handler, errors::add));
     }
 
     <T extends AutoCloseable> T opened(T some) {
@@ -91,11 +92,11 @@ final class LinkFixture implements AutoCloseable {
         return some;
     }
 
-    FaultProxy proxy(LinkServer server) throws IOException {
+    FaultProxy proxy(TestServer server) throws IOException {
         return opened(new FaultProxy(server.port()));
     }
 
-    Link dial(LinkServer server, Protocol protocol, Tls tls) throws IOException {
+    Link dial(TestServer server, Protocol protocol, Tls tls) throws IOException {
         return dial(addr(server), protocol, tls);
     }
 
@@ -107,7 +108,7 @@ final class LinkFixture implements AutoCloseable {
         return TestLinks.PATIENT.dialer(tls);
     }
 
-    static String addr(LinkServer server) {
+    static String addr(TestServer server) {
         return "127.0.0.1:" + server.port();
     }
 
@@ -116,7 +117,7 @@ final class LinkFixture implements AutoCloseable {
     }
 
     /// A connection that sends raw bytes, or nothing.
-    Socket raw(LinkServer server) throws IOException {
+    Socket raw(TestServer server) throws IOException {
         Socket socket = opened(new Socket());
         socket.connect(loopback(server.port()));
         return socket;
@@ -124,7 +125,7 @@ final class LinkFixture implements AutoCloseable {
 
     /// A connection that completes the TLS handshake and the greeting, and then
     /// writes frames of its own.
-    SSLSocket rawPeer(LinkServer server, Protocol protocol, NodeSubject.Role role)
+    SSLSocket rawPeer(TestServer server, Protocol protocol, NodeSubject.Role role)
             throws IOException {
         Tls own = protocol == Protocol.JOIN ? joining() : tls(role);
         SSLSocket socket = opened((SSLSocket) own.context().getSocketFactory()

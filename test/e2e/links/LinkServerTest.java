@@ -31,6 +31,7 @@ import swarm.io.wire.LinkServer;
 import swarm.io.wire.Protocol;
 import swarm.io.wire.RefusedException;
 import swarm.io.wire.TestLinks;
+import swarm.io.wire.TestServer;
 
 /// The link server on real sockets: which clients it accepts, that unknown peers cannot harm it,
 /// and that `close` ends all its connections and threads.
@@ -46,14 +47,14 @@ final class LinkServerTest {
         fixture.close();
     }
 
-    private LinkServer withAccessCheck(TestLinks limits, AccessRules.PeerStatus peerStatus)
+    private TestServer withAccessCheck(TestLinks limits, AccessRules.PeerStatus peerStatus)
             throws IOException {
         return fixture.server(limits,
                 (protocol, peer) -> AccessRules.refusal(protocol, peer, "c1", peerStatus),
                 LinkFixture::echo);
     }
 
-    private void works(LinkServer server) throws IOException {
+    private void works(TestServer server) throws IOException {
         Link link = fixture.dial(server, Protocol.AGENT, fixture.tls(WORKER));
         link.send(new byte[] {1});
         assertEquals(1, link.receive().length);
@@ -61,7 +62,7 @@ final class LinkServerTest {
     }
 
     @Test void connectionWithoutACertificateMayOnlyJoin() throws IOException {
-        LinkServer server = withAccessCheck(TestLinks.PATIENT, AccessRules.PeerStatus.MANAGER);
+        TestServer server = withAccessCheck(TestLinks.PATIENT, AccessRules.PeerStatus.MANAGER);
         for (Protocol protocol : Protocol.values()) {
             if (protocol == Protocol.JOIN) {
                 fixture.dial(server, protocol, fixture.joining()).goodbye();
@@ -78,7 +79,7 @@ final class LinkServerTest {
 
     @Test void accessIsCheckedForEachConnection() throws Exception {
         AtomicBoolean removed = new AtomicBoolean();
-        LinkServer server =
+        TestServer server =
                 fixture.server(TestLinks.PATIENT, (protocol, peer) ->
                 AccessRules.refusal(protocol, peer,
                 "c1", removed.get() ? AccessRules.PeerStatus.UNKNOWN
@@ -96,7 +97,7 @@ final class LinkServerTest {
     /// The server may still be checking all of these connections when the last one comes, and
     /// they are within its limit.
     @Test void malformedBytesDoNotAffectOthers() throws Exception {
-        LinkServer server = withAccessCheck(TestLinks.PATIENT, AccessRules.PeerStatus.WORKER);
+        TestServer server = withAccessCheck(TestLinks.PATIENT, AccessRules.PeerStatus.WORKER);
         Random random = new Random(7);
         byte[] bytes = new byte[300];
         for (int i = 0; i < TestLinks.PATIENT.strangersMax() / 2; i++) {
@@ -116,7 +117,7 @@ final class LinkServerTest {
     /// Opens twice as many handshakes as can compute at a time. A slow client gains nothing by
     /// sending more, and blocks no other.
     @Test void slowHandshakesDoNotDelayOthers() throws IOException {
-        LinkServer server = withAccessCheck(TestLinks.PATIENT, AccessRules.PeerStatus.WORKER);
+        TestServer server = withAccessCheck(TestLinks.PATIENT, AccessRules.PeerStatus.WORKER);
         for (int i = 0; i < 2 * TestLinks.handshakesAtOnce(); i++) {
             fixture.raw(server).getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
         }
@@ -124,7 +125,7 @@ final class LinkServerTest {
     }
 
     @Test void handshakeTimesOutEvenIfBytesArrive() throws IOException {
-        LinkServer server =
+        TestServer server =
                 withAccessCheck(new TestLinks(300, 64, 600_000), AccessRules.PeerStatus.WORKER);
         Socket slow = fixture.raw(server);
         byte[] endless = {22, 3, 1, 0x40, 0, 1, 0, 0x3f, (byte) 0xfc};
@@ -149,7 +150,7 @@ final class LinkServerTest {
     }
 
     @Test void unauthenticatedConnectionAboveTheLimitReplacesTheOldest() throws Exception {
-        LinkServer server = withAccessCheck(TestLinks.PATIENT, AccessRules.PeerStatus.WORKER);
+        TestServer server = withAccessCheck(TestLinks.PATIENT, AccessRules.PeerStatus.WORKER);
         Socket first = fixture.raw(server);
         Socket second = fixture.raw(server);
         for (int i = 2; i < 64; i++) {
@@ -163,7 +164,7 @@ final class LinkServerTest {
 
     /// Both have completed the handshake and wait for the leader's decision.
     @Test void joinConnectionAboveTheLimitIsClosed() throws Exception {
-        LinkServer server =
+        TestServer server =
                 withAccessCheck(new TestLinks(600_000, 2, 600_000), AccessRules.PeerStatus.WORKER);
         Link first = fixture.dial(server, Protocol.JOIN, fixture.joining());
         fixture.dial(server, Protocol.JOIN, fixture.joining());
@@ -172,7 +173,7 @@ final class LinkServerTest {
         LinkFixture.await("there is room for one", () -> letIn(server));
     }
 
-    private boolean letIn(LinkServer server) {
+    private boolean letIn(TestServer server) {
         try {
             works(server);
             return true;
@@ -182,7 +183,7 @@ final class LinkServerTest {
     }
 
     @Test void membersDoNotCountAsUnauthenticated() throws IOException {
-        LinkServer server =
+        TestServer server =
                 withAccessCheck(new TestLinks(600_000, 2, 600_000), AccessRules.PeerStatus.WORKER);
         for (int i = 0; i < 10; i++) {
             fixture.dial(server, Protocol.AGENT, fixture.tls(WORKER));
@@ -192,7 +193,7 @@ final class LinkServerTest {
 
     /// A removed member still has a certificate, and may still ask for its status.
     @Test void removedMemberIsAnUnknownPeer() throws Exception {
-        LinkServer server =
+        TestServer server =
                 fixture.server(new TestLinks(600_000, 1, 600_000), new LinkServer.AccessCheck() {
             @Override public Optional<String> refusal(Protocol protocol,
                     Optional<NodeSubject> peer) {
@@ -220,7 +221,7 @@ final class LinkServerTest {
     }
 
     @Test void halfOpenConnectionsTimeOut() throws Exception {
-        LinkServer server =
+        TestServer server =
                 withAccessCheck(new TestLinks(300, 64, 600_000), AccessRules.PeerStatus.WORKER);
         for (int i = 0; i < 80; i++) {
             fixture.raw(server);
@@ -229,7 +230,7 @@ final class LinkServerTest {
     }
 
     @Test void joinConnectionsTimeOut() throws Exception {
-        LinkServer server =
+        TestServer server =
                 withAccessCheck(new TestLinks(60_000, 1, 200), AccessRules.PeerStatus.WORKER);
         Link idle = fixture.dial(server, Protocol.JOIN, fixture.joining());
         assertThrows(IOException.class, idle::receive);
@@ -237,7 +238,7 @@ final class LinkServerTest {
     }
 
     @Test void linkEndsWithItsHandler() throws IOException {
-        LinkServer server = fixture.server(link -> {
+        TestServer server = fixture.server(link -> {
             throw new IllegalStateException("bug");
         });
         Link link = fixture.dial(server, Protocol.AGENT, fixture.tls(WORKER));
@@ -253,7 +254,7 @@ final class LinkServerTest {
         CountDownLatch noticed = new CountDownLatch(1);
         CountDownLatch mayEnd = new CountDownLatch(1);
         AtomicBoolean ended = new AtomicBoolean();
-        LinkServer server = fixture.server(link -> {
+        TestServer server = fixture.server(link -> {
             assertThrows(IOException.class, link::receive);
             noticed.countDown();
             while (mayEnd.getCount() > 0) {
@@ -277,7 +278,7 @@ final class LinkServerTest {
     /// For example, a handler that forwards a node's output to a client who does not read it.
     @Test void closeInterruptsHandlersThatWaitForOthers() throws Exception {
         CountDownLatch waiting = new CountDownLatch(1);
-        LinkServer server = fixture.server(_ -> {
+        TestServer server = fixture.server(_ -> {
             waiting.countDown();
             Lab.pause(Duration.ofDays(1));
         });
@@ -290,7 +291,7 @@ final class LinkServerTest {
 
     @Test void closeDoesNotWaitForHandshakesOrStuckWriters() throws Exception {
         CountDownLatch sending = new CountDownLatch(1);
-        LinkServer server = fixture.server(link -> {
+        TestServer server = fixture.server(link -> {
             sending.countDown();
             link.send(new byte[64 << 20]);
         });
@@ -315,14 +316,14 @@ final class LinkServerTest {
     }
 
     @Test void portCanBeOpenedAgainAtOnce() throws IOException {
-        LinkServer first = fixture.server(LinkFixture::echo);
+        TestServer first = fixture.server(LinkFixture::echo);
         Link link = fixture.dial(first, Protocol.AGENT, fixture.tls(WORKER));
         int number = first.port();
         first.close();
         assertThrows(IOException.class, link::receive);
-        works(fixture.opened(
-                LinkServer.open(LinkFixture.loopback(number),
+        LinkServer second = LinkServer.open(LinkFixture.loopback(number),
                 TestLinks.config(fixture.tls(MANAGER)),
-                (protocol, peer) -> Optional.empty(), LinkFixture::echo, fixture.errors::add)));
+                (protocol, peer) -> Optional.empty(), LinkFixture::echo, fixture.errors::add);
+        works(fixture.opened(new TestServer(second, number)));
     }
 }

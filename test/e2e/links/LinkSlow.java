@@ -26,8 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import swarm.io.wire.Link;
-import swarm.io.wire.LinkServer;
 import swarm.io.wire.Protocol;
+import swarm.io.wire.TestServer;
 
 /// Links on real sockets: transfer of frames, size limits, and the end of a link
 /// whose network fails silently.
@@ -101,7 +101,7 @@ final class LinkSlow {
 
     @Test void eachEndKnowsItsPeer() throws Exception {
         BlockingQueue<Link> links = new LinkedBlockingQueue<>();
-        LinkServer server = fixture.server(link -> {
+        TestServer server = fixture.server(link -> {
             links.add(link);
             LinkFixture.echo(link);
         });
@@ -183,12 +183,12 @@ final class LinkSlow {
     }
 
     @Test void frameAboveTheLimitIsNotSent() throws IOException {
-        LinkServer server = fixture.server(LinkSlow::sum);
+        TestServer server = fixture.server(LinkSlow::sum);
         largest(fixture.dial(server, Protocol.RAFT, fixture.tls(LinkFixture.MANAGER)), LARGEST);
     }
 
     @Test void portMaySendMoreThanItReads() throws IOException {
-        LinkServer server = fixture.server(link -> {
+        TestServer server = fixture.server(link -> {
             link.send(new byte[LARGEST_FROM_A_PORT]);
             link.goodbye();
         });
@@ -198,7 +198,7 @@ final class LinkSlow {
     }
 
     @Test void joinIsForSmallFrames() throws IOException {
-        LinkServer server = fixture.server(LinkSlow::sum);
+        TestServer server = fixture.server(LinkSlow::sum);
         largest(fixture.dial(server, Protocol.JOIN, fixture.joining()), LARGEST_OF_STRANGERS);
         largest(fixture.dial(server, Protocol.JOIN, fixture.tls(WORKER)), LARGEST_OF_STRANGERS);
         largest(fixture.dial(server, Protocol.AGENT, fixture.joining()), LARGEST_OF_STRANGERS);
@@ -231,7 +231,7 @@ final class LinkSlow {
     @Test void frameAboveTheLimitIsRejectedUnread() throws Exception {
         for (Protocol protocol : List.of(Protocol.JOIN, Protocol.AGENT)) {
             int bytesMax = protocol == Protocol.JOIN ? LARGEST_OF_STRANGERS : LARGEST;
-            LinkServer server = fixture.server(LinkFixture::echo);
+            TestServer server = fixture.server(LinkFixture::echo);
             try (Socket other = fixture.rawPeer(server, protocol, WORKER)) {
                 other.getOutputStream().write(
                         ByteBuffer.allocate(4).putInt(bytesMax + 1).array());
@@ -244,7 +244,7 @@ final class LinkSlow {
     }
 
     @Test void timeOutLosesNothing() throws IOException {
-        LinkServer server = fixture.server(LinkFixture::echo);
+        TestServer server = fixture.server(LinkFixture::echo);
         FaultProxy proxy = fixture.proxy(server);
         Link link = fixture.dial(proxy.addr(), Protocol.AGENT, fixture.tls(WORKER));
         proxy.flow(FaultProxy.Direction.TO_DIALER, FaultProxy.Flow.STALLED);
@@ -326,7 +326,7 @@ final class LinkSlow {
 
     @Test void abruptCloseEndsTheOtherSide() throws Exception {
         BlockingQueue<Exception> ends = new LinkedBlockingQueue<>();
-        LinkServer server = fixture.server(link -> {
+        TestServer server = fixture.server(link -> {
             EOFException end = assertThrows(EOFException.class, link::receive);
             ends.add(end);
         });

@@ -27,7 +27,7 @@ import swarm.core.raft.MemberId;
 import swarm.core.raft.Message;
 import swarm.core.raft.RaftInput;
 import swarm.io.transport.RaftLinks;
-import swarm.io.wire.LinkServer;
+import swarm.io.wire.TestServer;
 import swarm.runtime.Time;
 
 /// Two raft members over real connections, with a faulty network between them. A message that is
@@ -53,7 +53,7 @@ class RaftLinksTest {
         /// How long the member takes for a message.
         volatile long delayMs;
         final RaftLinks links;
-        final LinkServer server;
+        final TestServer server;
 
         Member(long number, Map<MemberId, String> addresses) throws IOException {
             id = new MemberId(number);

@@ -161,10 +161,6 @@ public final class Acceptor implements AutoCloseable {
                 Thread.ofPlatform().name("port-accept").start(() -> acceptAll(handler)));
     }
 
-    int port() {
-        return listener.getLocalPort();
-    }
-
     /// Closes the listener and all connections, and waits for their threads. A handler must return
     /// when its socket is closed or when it is interrupted, and must not call this method.
     @Override public synchronized void close() {

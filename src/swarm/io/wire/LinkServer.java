@@ -69,7 +69,7 @@ public final class LinkServer implements AutoCloseable {
         this.limits = limits;
     }
 
-    /// Starts listening. Port 0 selects a free port. Every connection uses the current certificate.
+    /// Starts listening. Every connection uses the current certificate.
     /// Failed connections are reported to `problem`, from any thread. A failed accept is reported
     /// once, until accepting works again.
     public static LinkServer open(InetSocketAddress listen, HandshakeConfig config,
@@ -87,11 +87,6 @@ public final class LinkServer implements AutoCloseable {
         LinkServer server = new LinkServer(acceptor, config, callbacks, limits);
         acceptor.start(server::serve);
         return server;
-    }
-
-    /// The port number, also if a free port was selected.
-    public int port() {
-        return acceptor.port();
     }
 
     /// Closes the port and all links, as [Acceptor#close] does.

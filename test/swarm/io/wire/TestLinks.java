@@ -1,5 +1,6 @@
 package swarm.io.wire;
 
+import e2e.Lab;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
@@ -17,12 +18,13 @@ public record TestLinks(long handshakeMs, int strangersMax, long strangerMs) {
             new TestLinks(600_000, LinkServer.Limits.of(NodeTimeouts.SHORTEST).strangersMax(),
                     600_000);
 
-    public LinkServer open(InetSocketAddress listen, Tls tls, LinkServer.AccessCheck accessCheck,
-            LinkServer.LinkHandler handler,
-            Consumer<Exception> problem) throws IOException {
-        return LinkServer.open(listen, config(tls),
+    /// Listens on a free port of an address.
+    public TestServer open(String address, Tls tls, LinkServer.AccessCheck accessCheck,
+            LinkServer.LinkHandler handler, Consumer<Exception> problem) throws IOException {
+        int port = Lab.freePort();
+        return new TestServer(LinkServer.open(new InetSocketAddress(address, port), config(tls),
                 new LinkServer.Callbacks(accessCheck, handler, problem),
-                () -> new LinkServer.Limits(handshakeMs, strangersMax, strangerMs));
+                () -> new LinkServer.Limits(handshakeMs, strangersMax, strangerMs)), port);
     }
 
     public Dialer dialer(Tls tls) {
