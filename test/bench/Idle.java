@@ -11,13 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 import run.Argument;
 
-/// The processor time and memory of the hosts of an [IdleSite] at rest. Our swarm and Docker's take
-/// turns. The machine's load is reported too, because the cost of a wake-up depends on it.
+/// The processor time and memory of the hosts of an [IdleSite] at rest: in the third minute, while
+/// the JVM still compiles, and after thirty. Our swarm and Docker's rest side by side. The
+/// machine's load is reported too, because the cost of a wake-up depends on it.
 ///
 /// `N` is the number of rounds, each on new hosts. `FORM` is `plain`, or `ports` for published
 /// ports and health checks.
 final class Idle {
     private static final List<String> ROLES = List.of("leader", "follower", "worker");
+    /// The minutes of rest before each measurement.
+    private static final List<Integer> RESTS = List.of(2, 30);
 
     private final RunSize size;
     /// The figures, by row and column.
@@ -36,13 +39,12 @@ final class Idle {
         List<String> forms = new Argument("FORM", System.getProperty("bench.form", ""))
                 .among(List.of("plain", "ports"));
         long rounds = new Argument("N", System.getProperty("bench.n", ""))
-                .number(1, 100, size.of(3, 1));
+                .number(1, 100, 1);
         Idle bench = new Idle(size);
         try (Installation installed = Installation.make()) {
             for (int round = 0; round < rounds; round++) {
                 for (String form : forms) {
-                    bench.measure(form, "swarm", Optional.of(installed));
-                    bench.measure(form, "docker", Optional.empty());
+                    bench.measure(form, installed);
                 }
             }
         }
@@ -50,26 +52,33 @@ final class Idle {
                 + bench.table();
     }
 
-    private void measure(String form, String side, Optional<Installation> ours)
-            throws IOException {
-        try (IdleSite site = new IdleSite(ours)) {
-            site.deploy(size, form.equals("ports"));
-            version = site.hosts.docker(0, "version -f '{{.Server.Version}}'");
-            List<Cell> cells = new ArrayList<>();
-            for (String role : ROLES) {
-                int host = host(site, role);
-                long engine = site.hosts.engines.pid(host);
-                if (ours.isPresent()) {
-                    long daemon = site.hosts.daemon(host).pid();
-                    cells.add(cell(role, side, daemon, engine));
-                    cells.add(cell(role, "of that our daemon", daemon));
-                } else {
-                    cells.add(cell(role, side, engine));
-                }
+    private void measure(String form, Installation installed) throws IOException {
+        try (IdleSite docker = new IdleSite(Optional.empty());
+                IdleSite ours = new IdleSite(Optional.of(installed))) {
+            docker.deploy(size, form.equals("ports"));
+            ours.deploy(size, form.equals("ports"));
+            long deployed = System.nanoTime();
+            version = ours.hosts.docker(0, "version -f '{{.Server.Version}}'");
+            List<Cell> cells = cells(ours, docker);
+            for (int minutes : RESTS) {
+                Duration left = Duration.ofMinutes(size.of(minutes, 0))
+                        .minusNanos(System.nanoTime() - deployed);
+                Lab.pause(left.isNegative() ? Duration.ZERO : left);
+                watch(form + ", minute " + (minutes + 1), cells, ours.hosts);
             }
-            Lab.pause(Duration.ofSeconds(size.of(120, 0)));
-            watch(form, side, cells, site.hosts);
         }
+    }
+
+    private static List<Cell> cells(IdleSite ours, IdleSite docker) throws IOException {
+        List<Cell> cells = new ArrayList<>();
+        for (String role : ROLES) {
+            int host = host(ours, role);
+            long daemon = ours.hosts.daemon(host).pid();
+            cells.add(cell(role, "swarm", daemon, ours.hosts.engines.pid(host)));
+            cells.add(cell(role, "of that our daemon", daemon));
+            cells.add(cell(role, "docker", docker.hosts.engines.pid(host(docker, role))));
+        }
+        return cells;
     }
 
     private static Cell cell(String role, String column, Long... daemons) {
@@ -84,8 +93,7 @@ final class Idle {
         };
     }
 
-    private void watch(String form, String side, List<Cell> cells, StackHosts hosts)
-            throws IOException {
+    private void watch(String title, List<Cell> cells, StackHosts hosts) throws IOException {
         int seconds = size.of(60, 1);
         Map<Cell, Double> beforeMs = new LinkedHashMap<>();
         for (Cell cell : cells) {
@@ -93,15 +101,16 @@ final class Idle {
         }
         double machineBeforeMs = hosts.processorMs()[0];
         Lab.pause(Duration.ofSeconds(seconds));
-        add(form + ": CPU, ms a second, machine", side,
+        add(title + ": CPU, ms a second, machine", "both",
                 (hosts.processorMs()[0] - machineBeforeMs) / seconds);
         for (Cell cell : cells) {
-            add(form + ": CPU, ms a second, " + cell.role(), cell.column(),
+            add(title + ": CPU, ms a second, " + cell.role(), cell.column(),
                     (cell.usage().processorMs() - beforeMs.get(cell)) / seconds);
         }
         for (Cell cell : cells) {
-            add(form + ": resident MiB, " + cell.role(), cell.column(), cell.usage().residentMiB());
-            add(form + ": anonymous MiB, " + cell.role(), cell.column(),
+            add(title + ": resident MiB, " + cell.role(), cell.column(),
+                    cell.usage().residentMiB());
+            add(title + ": anonymous MiB, " + cell.role(), cell.column(),
                     cell.usage().anonymousMiB());
         }
     }
@@ -117,7 +126,7 @@ final class Idle {
     private String table() {
         StringBuilder text = new StringBuilder();
         results.forEach((row, columns) -> {
-            text.append("  %-34s".formatted(row));
+            text.append("  %-45s".formatted(row));
             columns.forEach((column, samples) -> text.append(
                     String.format(Locale.ROOT, "  %s %5.1f", column, samples.median())));
             text.append('\n');
