@@ -14,7 +14,7 @@
     follow HOST PORT LINE ROLE
                              connects until a server's first line is LINE, and prints its lines
                              until the connection ends; a "sender" keeps sending, a "prober"
-                             only has keepalives, and a "listener" does neither
+                             only has keepalives, a "slow-prober" rare ones, and a "listener" none
     greet HOST PORT COUNT    prints the first line of that many connections, or "silence"
     stream HOST PORT         sends ten datagrams a second from one port, and prints the answers
     fill HOST COUNT          sends the first packet of that many connections, to ports from 1024 on
@@ -162,9 +162,10 @@ def follow(host, port, first, role):
                 connection = one.dup()
                 break
         time.sleep(0.1)
-    if role == "prober":
+    keepalives = {"prober": (3, 10), "slow-prober": (5, 45)}
+    if role in keepalives:
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-        for option, value in (socket.TCP_KEEPIDLE, 3), (socket.TCP_KEEPINTVL, 10):
+        for option, value in zip((socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL), keepalives[role]):
             connection.setsockopt(socket.IPPROTO_TCP, option, value)
     while True:
         if role == "sender":

@@ -61,8 +61,11 @@ final class ConnectionSweep {
         pass();
         if (!doubts.isEmpty()) {
             long probedAt = Time.now();
-            SilentHosts.among(doubts, newest.get().flatMap(LiveTasks::self)).forEach(
-                    host -> silent.put(host, last.silentSince().getOrDefault(host, probedAt)));
+            Optional<LiveTasks> live = newest.get();
+            for (var host : SilentHosts.among(doubts, live.flatMap(LiveTasks::self))) {
+                long since = live.map(its -> its.silentSince(host, probedAt)).orElse(probedAt);
+                silent.put(host, last.silentSince().getOrDefault(host, since));
+            }
         }
         if (!silent.isEmpty()) {
             pass();

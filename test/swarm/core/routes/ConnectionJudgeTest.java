@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.model.Backend;
@@ -84,7 +85,7 @@ class ConnectionJudgeTest {
 
     private LiveTasks live() {
         return new LiveTasks(SELF, KnownRoutes.NONE.with(routes()),
-                TestObjects.byTask(backends(withdrawn)), hostUdp);
+                TestObjects.byTask(backends(withdrawn)), hostUdp, new TreeMap<>());
     }
 
     private ConnectionJudge.Verdict decide(Translation entry) {
