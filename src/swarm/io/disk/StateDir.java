@@ -263,6 +263,10 @@ public final class StateDir implements AutoCloseable {
         return subdirectory(RAFT);
     }
 
+    public boolean hasLog() {
+        return Files.exists(path(RAFT));
+    }
+
     /// Returns the directory that records the streams of `docker exec`.
     public Disk execs() throws IOException {
         return subdirectory(EXECS);
@@ -300,7 +304,7 @@ public final class StateDir implements AutoCloseable {
     /// Deletes the log and its snapshots, if there are any, and ends autolock. The node is
     /// then no longer a manager.
     public void deleteLog() throws IOException {
-        if (Files.exists(path(RAFT))) {
+        if (hasLog()) {
             Directories.delete(path(RAFT));
             new FileDisk(root).syncDirectory();
         }

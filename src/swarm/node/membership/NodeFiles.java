@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.function.Predicate;
 import swarm.ca.Certificate;
 import swarm.ca.Identity;
 import swarm.ca.MalformedException;
@@ -39,7 +40,7 @@ public final class NodeFiles {
             "restore it from a copy, or move the directory away to start anew";
 
     /// Parses the bytes of a file.
-    interface Parser<T> {
+    private interface Parser<T> {
         T of(byte[] bytes) throws JsonException, MalformedException;
     }
 
@@ -142,7 +143,7 @@ public final class NodeFiles {
     /// Returns the content of a file in the state directory; empty if there is no such file.
     ///
     /// @throws IOException with a one-sentence message if the file is damaged
-    static <T> Optional<T> read(StateFiles files, String name, Parser<T> parser)
+    private static <T> Optional<T> read(StateFiles files, String name, Parser<T> parser)
             throws IOException {
         Optional<byte[]> bytes = files.read(name);
         try {
@@ -151,6 +152,16 @@ public final class NodeFiles {
             throw new IOException("the state directory's " + name + " is damaged ("
                     + e.getMessage() + "); " + CURE, e);
         }
+    }
+
+    /// Like [#read], for a record. Unknown fields are skipped only if the record is complete
+    /// without them, because a damaged name looks like a field of a later release.
+    static <T> Optional<T> readRecord(StateFiles files, String name, Class<T> type,
+            Predicate<T> isComplete) throws IOException {
+        return read(files, name, bytes -> {
+            T known = RecordCodec.fromBytesLeniently(type, bytes);
+            return isComplete.test(known) ? known : RecordCodec.fromBytes(type, bytes);
+        });
     }
 
     private static <T> T readRequired(StateFiles files, String name, Parser<T> parser)

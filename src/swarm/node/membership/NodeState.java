@@ -50,10 +50,16 @@ public record NodeState(NodeId node, String cluster, long joinedMs, long raftId,
     }
 
     /// Returns the membership in the state directory; empty if the node is in no swarm.
-    public static Optional<NodeState> read(StateFiles files) throws IOException {
-        return NodeFiles.read(files, StateDir.NODE,
-                bytes -> RecordCodec.fromBytesLeniently(NodeState.class, bytes))
-                .map(NodeState::withPort);
+    public static Optional<NodeState> read(StateFiles files, boolean hasLog) throws IOException {
+        return NodeFiles.readRecord(files, StateDir.NODE, NodeState.class,
+                state -> state.isComplete(hasLog)).map(NodeState::withPort);
+    }
+
+    /// A node with a log needs its raft id, because a worker deletes the log when it starts.
+    private boolean isComplete(boolean hasLog) {
+        boolean hasIds = !node.text().isEmpty() && !cluster.isEmpty();
+        boolean hasAddresses = !addr.isEmpty() && port != 0 && !listen.isEmpty();
+        return hasIds && hasAddresses && (manager() || !hasLog);
     }
 
     /// Adds the port if it is missing: the first release used one port for all

@@ -28,7 +28,11 @@ public final class RemoteManagers {
     /// The content of the file; replaced as a whole.
     private volatile List<ManagerAddress> managers;
 
-    private record FileContent(List<ManagerAddress> managers) { }
+    private record FileContent(List<ManagerAddress> managers) {
+        boolean isComplete() {
+            return !managers.isEmpty() && managers.stream().noneMatch(its -> its.addr().isEmpty());
+        }
+    }
 
     private RemoteManagers(StateFiles files, EventLog log, List<ManagerAddress> managers) {
         this.files = files;
@@ -38,8 +42,8 @@ public final class RemoteManagers {
 
     /// Reads the list from the state directory; it is empty if there is no file.
     public static RemoteManagers open(StateFiles files, EventLog log) throws IOException {
-        return new RemoteManagers(files, log, NodeFiles.read(files, StateDir.MANAGERS,
-                bytes -> RecordCodec.fromBytesLeniently(FileContent.class, bytes))
+        return new RemoteManagers(files, log, NodeFiles.readRecord(files, StateDir.MANAGERS,
+                FileContent.class, FileContent::isComplete)
                 .map(FileContent::managers).orElse(List.of()));
     }
 

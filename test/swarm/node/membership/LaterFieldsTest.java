@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import sim.SimDisk;
 import sim.SiteRoutes;
@@ -29,6 +30,9 @@ import swarm.runtime.EventLog;
 
 /// A node returns from a later release, which has added a field to each of its files.
 class LaterFieldsTest {
+    private static final NodeState MANAGER =
+            new NodeState(new NodeId("n1"), "c", 1, 2, "10.0.0.1", 2_377, "0.0.0.0:2377");
+
     private final StateFiles files = new StateFiles(new SimDisk(1));
 
     private static byte[] withLaterField(byte[] json) {
@@ -41,15 +45,53 @@ class LaterFieldsTest {
     }
 
     @Test void nodeKeepsItsMembershipAndItsManagers() throws IOException {
-        NodeState state = new NodeState(new NodeId("n1"), "c", 1, 2, "10.0.0.1", 2_377, "");
-        state.write(files);
+        MANAGER.write(files);
         addLaterField(files, StateDir.NODE);
-        assertEquals(Optional.of(state), NodeState.read(files));
+        assertEquals(Optional.of(MANAGER), NodeState.read(files, true));
         try (EventLog log = new EventLog(System.err, false, _ -> { })) {
             RemoteManagers.open(files, log).replace(List.of(new ManagerAddress(1, "a")));
             addLaterField(files, StateDir.MANAGERS);
             assertEquals(List.of("a"), RemoteManagers.open(files, log).addresses());
         }
+    }
+
+    private void damageName(String file, String field) throws IOException {
+        String text = new String(files.read(file).orElseThrow(), StandardCharsets.UTF_8);
+        files.replace(file, text.replace('"' + field + '"', "\"Damaged\"")
+                .getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void assertRefused(String file, Executable reading) {
+        String message = assertThrows(IOException.class, reading).getMessage();
+        assertTrue(message.matches(".*" + file + " is damaged .*Damaged: unknown.*"), message);
+    }
+
+    /// Without its raft id a manager would start as a worker, which deletes the log.
+    @Test void damagedNameInTheMembershipIsNoLaterField() throws IOException {
+        for (String field : List.of("RaftId", "Node", "Cluster", "Addr", "Port", "Listen")) {
+            MANAGER.write(files);
+            damageName(StateDir.NODE, field);
+            assertRefused(StateDir.NODE, () -> NodeState.read(files, true));
+        }
+    }
+
+    @Test void damagedNameAmongTheManagersIsNoLaterField() throws IOException {
+        try (EventLog log = new EventLog(System.err, false, _ -> { })) {
+            for (String field : List.of("Managers", "Addr")) {
+                files.replace(StateDir.MANAGERS,
+                        RemoteManagers.bytes(List.of(new ManagerAddress(1, "a"))));
+                damageName(StateDir.MANAGERS, field);
+                assertRefused(StateDir.MANAGERS, () -> RemoteManagers.open(files, log));
+            }
+        }
+    }
+
+    @Test void workerKeepsItsMembership() throws IOException {
+        NodeState worker = MANAGER.withRaftId(0);
+        worker.write(files);
+        assertEquals(Optional.of(worker), NodeState.read(files, true), "a demotion was cut short");
+        addLaterField(files, StateDir.NODE);
+        assertEquals(Optional.of(worker), NodeState.read(files, false));
     }
 
     @Test void nodeKeepsItsTasksAndRoutes() throws JsonException {
