@@ -14,7 +14,8 @@
     follow HOST PORT LINE ROLE
                              connects until a server's first line is LINE, and prints its lines
                              until the connection ends; a "sender" keeps sending, a "prober"
-                             only has keepalives, a "slow-prober" rare ones, and a "listener" none
+                             only has keepalives, and a "listener" does neither; a
+                             "slow-listener" prints "data" for each read, and then "empty"
     greet HOST PORT COUNT    prints the first line of that many connections, or "silence"
     stream HOST PORT         sends ten datagrams a second from one port, and prints the answers
     fill HOST COUNT          sends the first packet of that many connections, to ports from 1024 on
@@ -155,6 +156,17 @@ def keep(host, port):
         time.sleep(0.1)
 
 
+def read_slowly(connection):
+    connection.settimeout(None)
+    while True:
+        if not select.select([connection], [], [], 1)[0]:
+            print("empty", flush=True)
+        if not connection.recv(4096):
+            return
+        print("data", flush=True)
+        time.sleep(0.3)
+
+
 def follow(host, port, first, role):
     while True:
         with contextlib.suppress(OSError), socket.create_connection((host, int(port)), 2) as one:
@@ -162,10 +174,12 @@ def follow(host, port, first, role):
                 connection = one.dup()
                 break
         time.sleep(0.1)
-    keepalives = {"prober": (3, 10), "slow-prober": (5, 45)}
-    if role in keepalives:
+    if role == "slow-listener":
+        read_slowly(connection)
+        return
+    if role == "prober":
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-        for option, value in zip((socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL), keepalives[role]):
+        for option, value in (socket.TCP_KEEPIDLE, 3), (socket.TCP_KEEPINTVL, 10):
             connection.setsockopt(socket.IPPROTO_TCP, option, value)
     while True:
         if role == "sender":

@@ -94,39 +94,23 @@ class ConnectionsSoak {
 
     @Test void clientsLeaveARemovedServiceWhoseHostIsLost() throws IOException {
         try (ConnectionLab lab = new ConnectionLab(ConnectionLab.Way.TUNNEL)) {
-            loseHostOfClients(lab, "sender");
+            lab.prepare();
+            lab.cluster.node(MANAGER).swarm("service", "create", "-d", "--no-resolve-image",
+                    "--name=db", "--network=back", "-p8081:81", "busybox:lab", "nc", "-ll", "-p81",
+                    "-e", "sh", "-c", "while echo up; do sleep 0.3; done").ok();
+            lab.awaitRunning("db", WORKER);
+            String follow = "exec " + TrafficLab.PEER + "follow ";
+            lab.start("vip", lab.inApp(), follow + lab.virtualIp("db") + " 81 up sender");
+            lab.start("port", lab.traffic.client,
+                    follow + lab.cluster.net().address(MANAGER) + " 8081 up sender");
+            lab.awaitAnswers();
+            lab.cluster.net().unplug(WORKER);
+            lab.awaitWorker("down");
             lab.swarm("service rm db");
             for (KeptClient client : lab.clients) {
                 client.awaitEnd();
             }
         }
-    }
-
-    /// The second keepalive must get the reset: the third comes after the test's patience.
-    @Test void keepaliveCountsThatWasSentBeforeTheNodeWasDown() throws IOException {
-        try (ConnectionLab lab = new ConnectionLab(ConnectionLab.Way.TUNNEL)) {
-            loseHostOfClients(lab, "slow-prober");
-            lab.setAvailability(MANAGER, "active");
-            for (KeptClient client : lab.clients) {
-                client.awaitEnd();
-            }
-        }
-    }
-
-    /// Connects clients with a role of peer.py to a task on the worker, and pulls its cable.
-    private static void loseHostOfClients(ConnectionLab lab, String role) throws IOException {
-        lab.prepare();
-        lab.cluster.node(MANAGER).swarm("service", "create", "-d", "--no-resolve-image",
-                "--name=db", "--network=back", "-p8081:81", "busybox:lab", "nc", "-ll", "-p81",
-                "-e", "sh", "-c", "while echo up; do sleep 0.3; done").ok();
-        lab.awaitRunning("db", WORKER);
-        String follow = "exec " + TrafficLab.PEER + "follow ";
-        lab.start("vip", lab.inApp(), follow + lab.virtualIp("db") + " 81 up " + role);
-        lab.start("port", lab.traffic.client,
-                follow + lab.cluster.net().address(MANAGER) + " 8081 up " + role);
-        lab.awaitAnswers();
-        lab.cluster.net().unplug(WORKER);
-        lab.awaitWorker("down");
     }
 
     /// With the policy ACCEPT, each datagram renews its entry although the container is gone.

@@ -7,7 +7,6 @@ import e2e.TestNetwork;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import sim.SiteRoutes;
@@ -98,7 +97,7 @@ class ConntrackSlow {
                 ConnectionCleaner cleaner = new ConnectionCleaner(mesh, true, problems::add)) {
             cleaner.onApplied(Optional.of(new LiveTasks(new NodeId("n1"),
                     KnownRoutes.NONE.with(new SiteRoutes(300).all()), SharedMap.empty(),
-                    List.of(), new TreeMap<>())));
+                    List.of())));
             Lab.await("a problem is reported", () -> !problems.isEmpty());
         }
         System.out.println(problems.getFirst().kind() + ": " + problems.getFirst().cause());

@@ -3,7 +3,6 @@ package swarm.core.routes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.model.Backend;
@@ -15,11 +14,10 @@ import swarm.core.store.SharedMap;
 /// The tasks whose containers may still run, as one node knows them. It is immutable.
 /// [ConnectionJudge] decides with it which connections are ended.
 ///
-/// @param withdrawn        the running tasks with ports that get no new clients
-/// @param hostUdp          the UDP ports of mode host that this node's tasks have
-/// @param unreachableSince since when the tunnel does not reach a host, in monotonic ms
+/// @param withdrawn the running tasks with ports that get no new clients
+/// @param hostUdp   the UDP ports of mode host that this node's tasks have
 public record LiveTasks(NodeId node, KnownRoutes known, SharedMap<TaskId, Backend> withdrawn,
-        List<Long> hostUdp, SortedMap<NodeId, Long> unreachableSince) {
+        List<Long> hostUdp) {
     /// Whether this node's kernel forwards connections to any task.
     public boolean usesKernel() {
         boolean hasPorts = known.forwarding() || !known.local().isEmpty();
@@ -47,13 +45,6 @@ public record LiveTasks(NodeId node, KnownRoutes known, SharedMap<TaskId, Backen
     /// Whether a node is down, and the agent's probes do not show that its host is up.
     boolean isSuspect(NodeId id) {
         return isDown(id) && !known.answered().contains(id);
-    }
-
-    /// Returns since when a host is silent that a sweep has probed in vain. The agent's probes have
-    /// seen that before the node was down, but they say nothing about a direct connection.
-    public long silentSince(ConnectionJudge.GoneIfSilent host, long probedAt) {
-        return host.direct().isPresent() ? probedAt
-                : unreachableSince.getOrDefault(host.peer().node(), probedAt);
     }
 
     /// Whether these tables may end connections that earlier ones have kept. While a node is a

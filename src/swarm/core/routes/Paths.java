@@ -2,7 +2,6 @@ package swarm.core.routes;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -33,9 +32,6 @@ final class Paths {
     private final TreeSet<NodeId> lost = new TreeSet<>();
     /// When the first probe began that a node has missed while it was ready, in monotonic ms.
     private final TreeMap<NodeId, Long> silentSince = new TreeMap<>();
-    /// When the probe began by which a node was lost, unless its host has answered ARP since. The
-    /// first missed probe would be too early: a client may acknowledge its last data after that.
-    private final TreeMap<NodeId, Long> unreachableSince = new TreeMap<>();
     /// When the last probe began.
     private long askedAt;
     /// The nodes that had missed [#REPORTED] probes or more after the last one.
@@ -72,11 +68,6 @@ final class Paths {
                 .filter(node -> !filteredBefore.contains(node)).toList();
     }
 
-    /// Returns since when the hosts of lost nodes are silent, in monotonic ms.
-    SortedMap<NodeId, Long> unreachableSince() {
-        return new TreeMap<>(unreachableSince);
-    }
-
     /// Sets the nodes to probe. A node that was not probed before is probed at once. Returns
     /// whether the state of a node has changed.
     boolean watch(List<Peer> peers, Predicate<NodeId> busy) {
@@ -90,7 +81,6 @@ final class Paths {
         lost.retainAll(nodes);
         misses.keySet().retainAll(nodes);
         silentSince.keySet().retainAll(nodes);
-        unreachableSince.keySet().retainAll(nodes);
         restartCounts(peer -> !peer.ready());
         dueAt = misses.size() < nodes.size() ? 0 : dueAt;
         return dropped;
@@ -126,10 +116,6 @@ final class Paths {
         lost.removeAll(heard);
         answered.stream().filter(node -> misses.getOrDefault(node, 0) >= SILENT).forEach(lost::add);
         changed |= answered.removeAll(lost);
-        // Only a node that is ready is asked by ARP.
-        asked.stream().filter(Peer::ready)
-                .forEach(peer -> unreachableSince.putIfAbsent(peer.node(), askedAt));
-        unreachableSince.keySet().retainAll(unreachable());
         restartCounts(peer -> !peer.ready());
         asked = List.of();
         return changed;

@@ -273,8 +273,7 @@ public final class Routes {
     private RouteOutput setRoutes(RouteTables tables) {
         KnownRoutes observed = known.withObserved(List.copyOf(local.values()), paths.answered());
         Optional<LiveTasks> live = restored ? Optional.empty()
-                : withdrawn.map(tasks -> new LiveTasks(node, observed, tasks, hostUdpPorts(),
-                        paths.unreachableSince()));
+                : withdrawn.map(tasks -> new LiveTasks(node, observed, tasks, hostUdpPorts()));
         return new RouteOutput.SetRoutes(tables, observed, live);
     }
 

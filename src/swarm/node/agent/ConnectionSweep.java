@@ -61,11 +61,8 @@ final class ConnectionSweep {
         pass();
         if (!doubts.isEmpty()) {
             long probedAt = Time.now();
-            Optional<LiveTasks> live = newest.get();
-            for (var host : SilentHosts.among(doubts, live.flatMap(LiveTasks::self))) {
-                long since = live.map(its -> its.silentSince(host, probedAt)).orElse(probedAt);
-                silent.put(host, last.silentSince().getOrDefault(host, since));
-            }
+            SilentHosts.among(doubts, newest.get().flatMap(LiveTasks::self)).forEach(
+                    host -> silent.put(host, last.silentSince().getOrDefault(host, probedAt)));
         }
         if (!silent.isEmpty()) {
             pass();

@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.model.Backend;
@@ -85,7 +84,7 @@ class ConnectionJudgeTest {
 
     private LiveTasks live() {
         return new LiveTasks(SELF, KnownRoutes.NONE.with(routes()),
-                TestObjects.byTask(backends(withdrawn)), hostUdp, new TreeMap<>());
+                TestObjects.byTask(backends(withdrawn)), hostUdp);
     }
 
     private ConnectionJudge.Verdict decide(Translation entry) {

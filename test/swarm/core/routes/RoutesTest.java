@@ -123,26 +123,6 @@ class RoutesTest {
         assertEquals(List.of("n2", "n3"), inKernel());
     }
 
-    private long silentSince(int node, Optional<ConnectionJudge.Direct> direct) {
-        return set.orElseThrow().live().orElseThrow().silentSince(
-                new ConnectionJudge.GoneIfSilent(TestObjects.peer(node, false), direct), now);
-    }
-
-    @Test void silenceCountsFromTheSecondProbeThatAHostHasMissed() {
-        send(true, TestObjects.peer(3, false));
-        routes.onBackends(new AgentMessage.PortBackends(true, List.of(backend(2), backend(3)),
-                List.of(), Optional.of(new AgentMessage.Withdrawn(List.of(), List.of()))));
-        pass(2, N2, N3);
-        pass(1, N2);
-        pass(1, N2, N3);
-        long unplugged = now;
-        answeringArp = List.of(N2);
-        pass(9);
-        assertEquals(unplugged + 1_000, silentSince(3, Optional.empty()));
-        assertEquals(now, silentSince(3, Optional.of(new ConnectionJudge.Direct("10.77.0.3", 1))));
-        assertEquals(now, silentSince(2, Optional.empty()), "its host answers ARP");
-    }
-
     @Test void portStaysInTheKernelWhenNoNodeAnswers() {
         send(true, TestObjects.peer(3, true));
         pass(2, N2, N3);
