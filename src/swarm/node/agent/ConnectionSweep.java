@@ -45,7 +45,8 @@ final class ConnectionSweep {
     private boolean anyQuiet;
 
     /// `anySpared` is true if connections to a suspect host remain, which a later sweep may end:
-    /// they were quiet, or the host has answered.
+    /// they were quiet, or the host has answered. Otherwise `silentSince` is empty, because no
+    /// sweep would follow that sees the host return.
     record Result(boolean anySpared, Map<ConnectionJudge.GoneIfSilent, Long> silentSince,
             String failure) {
         static final Result NONE = new Result(false, Map.of(), "");
@@ -67,7 +68,8 @@ final class ConnectionSweep {
         if (!silent.isEmpty()) {
             pass();
         }
-        return new Result(anyQuiet || !silent.keySet().containsAll(doubts), silent, failure);
+        boolean anySpared = anyQuiet || !silent.keySet().containsAll(doubts);
+        return new Result(anySpared, anySpared ? silent : Map.of(), failure);
     }
 
     private void pass() {
