@@ -12,15 +12,15 @@ import java.util.Optional;
 import run.Argument;
 
 /// The processor time and memory of the hosts of an [IdleSite] at rest: in the third minute, while
-/// the JVM still compiles, and after thirty. Our swarm and Docker's rest side by side. The
-/// machine's load is reported too, because the cost of a wake-up depends on it.
+/// the JVM still compiles, and after thirty. Docker compiles nothing, so it is measured once.
+/// The machine's load is reported too, because the cost of a wake-up depends on it.
 ///
 /// `N` is the number of rounds, each on new hosts. `FORM` is `plain`, or `ports` for published
 /// ports and health checks.
 final class Idle {
     private static final List<String> ROLES = List.of("leader", "follower", "worker");
-    /// The minutes of rest before each measurement.
-    private static final List<Integer> RESTS = List.of(2, 30);
+    private static final int SHORT_REST_MINUTES = 2;
+    private static final int LONG_REST_MINUTES = 30;
 
     private final RunSize size;
     /// The figures, by row and column.
@@ -44,7 +44,9 @@ final class Idle {
         try (Installation installed = Installation.make()) {
             for (int round = 0; round < rounds; round++) {
                 for (String form : forms) {
-                    bench.measure(form, installed);
+                    bench.measure(form, Optional.empty(), List.of(SHORT_REST_MINUTES));
+                    bench.measure(form, Optional.of(installed),
+                            List.of(SHORT_REST_MINUTES, LONG_REST_MINUTES));
                 }
             }
         }
@@ -52,31 +54,34 @@ final class Idle {
                 + bench.table();
     }
 
-    private void measure(String form, Installation installed) throws IOException {
-        try (IdleSite docker = new IdleSite(Optional.empty());
-                IdleSite ours = new IdleSite(Optional.of(installed))) {
-            docker.deploy(size, form.equals("ports"));
-            ours.deploy(size, form.equals("ports"));
+    private void measure(String form, Optional<Installation> ours, List<Integer> rests)
+            throws IOException {
+        try (IdleSite site = new IdleSite(ours)) {
+            site.deploy(size, form.equals("ports"));
             long deployed = System.nanoTime();
-            version = ours.hosts.docker(0, "version -f '{{.Server.Version}}'");
-            List<Cell> cells = cells(ours, docker);
-            for (int minutes : RESTS) {
+            version = site.hosts.docker(0, "version -f '{{.Server.Version}}'");
+            List<Cell> cells = cells(site);
+            for (int minutes : rests) {
                 Duration left = Duration.ofMinutes(size.of(minutes, 0))
                         .minusNanos(System.nanoTime() - deployed);
                 Lab.pause(left.isNegative() ? Duration.ZERO : left);
-                watch(form + ", minute " + (minutes + 1), cells, ours.hosts);
+                watch(form + ", minute " + (minutes + 1), cells, site.hosts);
             }
         }
     }
 
-    private static List<Cell> cells(IdleSite ours, IdleSite docker) throws IOException {
+    private static List<Cell> cells(IdleSite site) throws IOException {
         List<Cell> cells = new ArrayList<>();
         for (String role : ROLES) {
-            int host = host(ours, role);
-            long daemon = ours.hosts.daemon(host).pid();
-            cells.add(cell(role, "swarm", daemon, ours.hosts.engines.pid(host)));
-            cells.add(cell(role, "of that our daemon", daemon));
-            cells.add(cell(role, "docker", docker.hosts.engines.pid(host(docker, role))));
+            int host = host(site, role);
+            long engine = site.hosts.engines.pid(host);
+            if (site.hosts.isOurs()) {
+                long daemon = site.hosts.daemon(host).pid();
+                cells.add(cell(role, "swarm", daemon, engine));
+                cells.add(cell(role, "of that our daemon", daemon));
+            } else {
+                cells.add(cell(role, "docker", engine));
+            }
         }
         return cells;
     }
@@ -101,7 +106,7 @@ final class Idle {
         }
         double machineBeforeMs = hosts.processorMs()[0];
         Lab.pause(Duration.ofSeconds(seconds));
-        add(title + ": CPU, ms a second, machine", "both",
+        add(title + ": CPU, ms a second, machine", hosts.isOurs() ? "swarm" : "docker",
                 (hosts.processorMs()[0] - machineBeforeMs) / seconds);
         for (Cell cell : cells) {
             add(title + ": CPU, ms a second, " + cell.role(), cell.column(),
