@@ -22,8 +22,8 @@ class StoredTypesTest {
     private static final List<String> DROPPED =
             List.of("manager-to-agent.HeartbeatHeard.SlackMs: long");
     private static final Pattern READ =
-            Pattern.compile("(?:RecordCodec\\.fromBytes\\w*|FirstRelease\\.read)\\(\\s*"
-                    + "([A-Za-z.]+)\\.class");
+            Pattern.compile("(?:RecordCodec\\.fromBytes\\w*|FirstRelease\\.read|\\.readRecord)"
+                    + "\\([\\w\\s.,]*?([A-Za-z.]+)\\.class");
 
     @Test
     void whatEarlierReleasesStoreAndSendHasTheSameForm() throws Exception {
