@@ -352,7 +352,8 @@ public final class Lifecycle implements AutoCloseable {
     ///
     /// @throws IOException with a one-sentence message if the state cannot be read or is damaged
     public synchronized void resume(String advertise, String listen) throws IOException {
-        Optional<NodeState> saved = NodeState.read(host.files(), host.dir().hasLog());
+        Optional<NodeState> saved =
+                NodeState.read(host.files(), host.dir().hasLog(), host.log()::info);
         leftovers.resume(saved);
         try {
             SavedLogins.remove(host.dir());

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import swarm.ca.Certificate;
 import swarm.ca.Identity;
@@ -155,12 +156,22 @@ public final class NodeFiles {
     }
 
     /// Like [#read], for a record. Unknown fields are skipped only if the record is complete
-    /// without them, because a damaged name looks like a field of a later release.
+    /// without them, because a damaged name looks like a field of a later release. For the same
+    /// reason `report` is told of a skipped field: it may have been an optional one.
     static <T> Optional<T> readRecord(StateFiles files, String name, Class<T> type,
-            Predicate<T> isComplete) throws IOException {
+            Predicate<T> isComplete, Consumer<String> report) throws IOException {
         return read(files, name, bytes -> {
-            T known = RecordCodec.fromBytesLeniently(type, bytes);
-            return isComplete.test(known) ? known : RecordCodec.fromBytes(type, bytes);
+            try {
+                return RecordCodec.fromBytes(type, bytes);
+            } catch (JsonException unknown) {
+                T known = RecordCodec.fromBytesLeniently(type, bytes);
+                if (!isComplete.test(known)) {
+                    throw unknown;
+                }
+                report.accept("a field of " + name + " is ignored (" + unknown.getMessage()
+                        + "); unless a later release wrote it, restore the file from a copy");
+                return known;
+            }
         });
     }
 

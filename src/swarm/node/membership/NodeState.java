@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import swarm.ca.SigningRequest;
 import swarm.core.model.HostPort;
 import swarm.core.model.Ids;
@@ -50,9 +51,10 @@ public record NodeState(NodeId node, String cluster, long joinedMs, long raftId,
     }
 
     /// Returns the membership in the state directory; empty if the node is in no swarm.
-    public static Optional<NodeState> read(StateFiles files, boolean hasLog) throws IOException {
+    public static Optional<NodeState> read(StateFiles files, boolean hasLog,
+            Consumer<String> report) throws IOException {
         return NodeFiles.readRecord(files, StateDir.NODE, NodeState.class,
-                state -> state.isComplete(hasLog)).map(NodeState::withPort);
+                state -> state.isComplete(hasLog), report).map(NodeState::withPort);
     }
 
     /// A node with a log needs its raft id, because a worker deletes the log when it starts.

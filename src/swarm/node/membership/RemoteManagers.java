@@ -43,7 +43,7 @@ public final class RemoteManagers {
     /// Reads the list from the state directory; it is empty if there is no file.
     public static RemoteManagers open(StateFiles files, EventLog log) throws IOException {
         return new RemoteManagers(files, log, NodeFiles.readRecord(files, StateDir.MANAGERS,
-                FileContent.class, FileContent::isComplete)
+                FileContent.class, FileContent::isComplete, log::info)
                 .map(FileContent::managers).orElse(List.of()));
     }
 

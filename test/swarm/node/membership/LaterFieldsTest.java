@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ class LaterFieldsTest {
             new NodeState(new NodeId("n1"), "c", 1, 2, "10.0.0.1", 2_377, "0.0.0.0:2377");
 
     private final StateFiles files = new StateFiles(new SimDisk(1));
+    private final List<String> reports = new ArrayList<>();
 
     private static byte[] withLaterField(byte[] json) {
         return new String(json, StandardCharsets.UTF_8).replaceFirst("\\{", "{\"Later\":\"set\",")
@@ -47,7 +49,7 @@ class LaterFieldsTest {
     @Test void nodeKeepsItsMembershipAndItsManagers() throws IOException {
         MANAGER.write(files);
         addLaterField(files, StateDir.NODE);
-        assertEquals(Optional.of(MANAGER), NodeState.read(files, true));
+        assertEquals(Optional.of(MANAGER), NodeState.read(files, true, reports::add));
         try (EventLog log = new EventLog(System.err, false, _ -> { })) {
             RemoteManagers.open(files, log).replace(List.of(new ManagerAddress(1, "a")));
             addLaterField(files, StateDir.MANAGERS);
@@ -71,7 +73,7 @@ class LaterFieldsTest {
         for (String field : List.of("RaftId", "Node", "Cluster", "Addr", "Port", "Listen")) {
             MANAGER.write(files);
             damageName(StateDir.NODE, field);
-            assertRefused(StateDir.NODE, () -> NodeState.read(files, true));
+            assertRefused(StateDir.NODE, () -> NodeState.read(files, true, reports::add));
         }
     }
 
@@ -86,12 +88,23 @@ class LaterFieldsTest {
         }
     }
 
+    /// Without this field, the containers' traffic takes the advertised address.
+    @Test void damagedNameOfAnOptionalFieldIsReported() throws IOException {
+        new NodeState(MANAGER.node(), "c", 1, 2, "10.0.0.1", 2_377, MANAGER.listen(), "10.9.0.1")
+                .write(files);
+        damageName(StateDir.NODE, "DataPathAddr");
+        NodeState.read(files, true, reports::add);
+        assertTrue(reports.toString().contains("node.json is ignored (Damaged"), "" + reports);
+    }
+
     @Test void workerKeepsItsMembership() throws IOException {
         NodeState worker = MANAGER.withRaftId(0);
         worker.write(files);
-        assertEquals(Optional.of(worker), NodeState.read(files, true), "a demotion was cut short");
+        assertEquals(Optional.of(worker), NodeState.read(files, true, reports::add),
+                "a demotion was cut short");
+        assertEquals(List.of(), reports);
         addLaterField(files, StateDir.NODE);
-        assertEquals(Optional.of(worker), NodeState.read(files, false));
+        assertEquals(Optional.of(worker), NodeState.read(files, false, reports::add));
     }
 
     @Test void nodeKeepsItsTasksAndRoutes() throws JsonException {

@@ -123,7 +123,7 @@ class SwarmRestoreTest {
             }
             files.crashAfter(-1);
             files.crash();
-            Optional<NodeState> state = NodeState.read(new StateFiles(files), true);
+            Optional<NodeState> state = NodeState.read(new StateFiles(files), true, _ -> { });
             if (state.isPresent()) {
                 NodeFiles.readIdentity(new StateFiles(files));
             } else {
@@ -147,7 +147,7 @@ class SwarmRestoreTest {
         assertThrows(IOException.class, () -> restore(backup, NOW, new SimDisk(5), files, () -> {
             throw new IOException("the engine fails");
         }));
-        assertEquals(Optional.empty(), NodeState.read(new StateFiles(files), true));
+        assertEquals(Optional.empty(), NodeState.read(new StateFiles(files), true, _ -> { }));
     }
 
     @Test void machineThatWasANodeKeepsItsDescription() throws IOException {
