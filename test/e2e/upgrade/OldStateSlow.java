@@ -33,6 +33,8 @@ class OldStateSlow {
     private static final String PAUSED_PASSPHRASE = "grüße aus 0.10.0";
     private static final String LOGGED = "bc960900-logged";
     private static final String LOGGED_PASSPHRASE = "grüße aus 0.11.0";
+    private static final String ADDRESSES = "83f91c3b-addresses";
+    private static final String ADDRESSES_PASSPHRASE = "grüße aus 0.12.0";
     static final Path GOLDEN = TestPaths.dir().resolve("golden/state");
 
     @Test
@@ -149,6 +151,21 @@ class OldStateSlow {
     @Test
     void exportOfTheEleventhReleaseIsImported() throws IOException {
         assertImported(LOGGED, LOGGED_PASSPHRASE);
+    }
+
+    @Test
+    void killedNodeOfTheTwelfthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(ADDRESSES);
+    }
+
+    @Test
+    void backupOfTheTwelfthReleaseIsRestored() throws IOException {
+        assertRestored(ADDRESSES, ADDRESSES_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheTwelfthReleaseIsImported() throws IOException {
+        assertImported(ADDRESSES, ADDRESSES_PASSPHRASE);
     }
 
     static void assertImported(String recorded, String passphrase) throws IOException {

@@ -27,8 +27,7 @@ public record SavedTasks(List<SavedTask> tasks) {
     /// Takes the place of a registry login. An engine reads it as no login: `{"withheld":true}`.
     static final String WITHHELD = "eyJ3aXRoaGVsZCI6dHJ1ZX0=";
 
-    /// Versions up to 0.11.0 read the file when a node returns to them, and refuse a field that
-    /// they do not know. So a line has only the fields that they write. If there are later ones,
+    /// A line of version 0.12.0 or older has only the fields of this view. If there are later ones,
     /// the whole line is repeated in a label of the task.
     private static final JsonView FORMAT = JsonView.node(3);
     private static final String WHOLE_LABEL = "swarm.whole";
@@ -90,14 +89,7 @@ public record SavedTasks(List<SavedTask> tasks) {
             task = task.withSpec(
                     task.spec().withContainer(task.spec().container().withRegistryAuth(WITHHELD)));
         }
-        // COMPAT(0.13.0): write the whole line in place of its label, which is then only read.
-        Line whole = new Line(task, saved.status);
-        if (RecordCodec.release(whole) > FORMAT.release()) {
-            SortedMap<String, String> withWhole = new TreeMap<>(labels);
-            withWhole.put(WHOLE_LABEL, RecordCodec.toJson(whole, JsonView.LOG).text());
-            task = task.withLabels(withWhole);
-        }
-        byte[] json = RecordCodec.toBytes(new Line(task, saved.status), FORMAT);
+        byte[] json = RecordCodec.toBytes(new Line(task, saved.status), JsonView.LOG);
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';
         return line;

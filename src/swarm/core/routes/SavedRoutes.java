@@ -54,9 +54,7 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
                 saved.waiting());
     }
 
-    /// Leaves out the fields of this release.
-    /// COMPAT(0.13.0): write them all, because only 0.11.0 and older reject unknown fields.
     public byte[] toBytes() {
-        return RecordCodec.toBytes(this, JsonView.node(Since.OLDEST_PEER));
+        return RecordCodec.toBytes(this, JsonView.LOG);
     }
 }

@@ -36,8 +36,6 @@ public final class ImageForwarder {
     /// How long a node that is not down may take to connect with an image, or to answer that it has
     /// none. Longer than the slowest handshake: it only ends the wait for a lost answer.
     static final long CONNECT_MS = 360_000;
-    /// The first release whose leader sends heartbeats while it looks for an image.
-    public static final int HEARTBEATS_SINCE = 11;
     /// The number of workers asked if tasks with this image run. Any of them can send it.
     private static final int ASKED_MAX = 3;
     /// More transfers at once take as long, and delay the heartbeats on the manager's line.

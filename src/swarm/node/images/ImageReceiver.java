@@ -27,8 +27,6 @@ import swarm.runtime.Time;
 public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> managers,
         DockerImages images) implements DockerImages.Nodes {
     private static final long LEADER_MS = 30_000;
-    /// How long a leader without heartbeats may look for a node that has the image.
-    private static final long REPLY_MS = 25_000;
     /// The status with which the leader asks to wait.
     private static final int BUSY = 503;
 
@@ -80,12 +78,6 @@ public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> man
 
     /// Waits for the manager's reply for as long as it sends heartbeats.
     private static RpcReply ask(Link link, RpcRequest request) throws IOException {
-        // COMPAT(0.13.0): every leader sends heartbeats, so drop this branch and REPLY_MS.
-        if (link.release() < ImageForwarder.HEARTBEATS_SINCE) {
-            RpcReply reply = RpcClient.ask(link, request, REPLY_MS);
-            link.expectHeartbeats();
-            return reply;
-        }
         link.expectHeartbeats();
         return RpcClient.ask(link, request, Deadline.NEVER);
     }

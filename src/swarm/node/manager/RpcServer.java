@@ -33,7 +33,6 @@ import swarm.io.wire.Link;
 import swarm.io.wire.Protocol;
 import swarm.json.JsonException;
 import swarm.node.exec.ContainerForwarder;
-import swarm.node.images.ImageForwarder;
 import swarm.node.logs.LogSubscriber;
 import swarm.node.membership.Credentials;
 import swarm.node.membership.RpcDecision;
@@ -108,9 +107,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
 
     /// Sends heartbeats on the link, because the reply takes as long as another node needs.
     private static Link keptAlive(Link link) {
-        if (link.release() >= ImageForwarder.HEARTBEATS_SINCE) {
-            link.sendHeartbeats();
-        }
+        link.sendHeartbeats();
         return link;
     }
 

@@ -19,7 +19,7 @@ import swarm.json.JsonException;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 
-/// The file has all fields of a task, and earlier versions can read it.
+/// The file has all fields of a task, and the files of earlier versions are read.
 class SavedTasksTest {
     /// Version 0.7.0 refuses unknown fields, and writes only these.
     private static final JsonView EARLIER = JsonView.node(3);
@@ -46,13 +46,20 @@ class SavedTasksTest {
         assertEquals(List.of(saved), SavedTasks.fromBytes(SavedTasks.line(saved)).tasks());
     }
 
-    @Test void lineHasOnlyFieldsThatEarlierVersionsKnow() throws JsonException {
-        Line line = RecordCodec.fromBytes(Line.class, saved(task));
-        assertEquals(RecordCodec.toJson(line, EARLIER), RecordCodec.toJson(line, JsonView.LOG));
+    /// Returns the task's line as version 0.12.0 writes it.
+    private byte[] withFieldsInLabel() {
+        TreeMap<String, String> labels = new TreeMap<>(task.labels());
+        labels.put("swarm.whole",
+                RecordCodec.toJson(new Line(task, task.status()), JsonView.LOG).text());
+        return RecordCodec.toBytes(new Line(task.withLabels(labels), task.status()), EARLIER);
+    }
+
+    @Test void newerFieldsAreReadFromTheLabelOfAnEarlierVersion() throws JsonException {
+        assertEquals(task, SavedTasks.fromBytes(withFieldsInLabel()).tasks().getFirst().task());
     }
 
     @Test void changeByAnEarlierVersionCounts() throws JsonException {
-        Line line = RecordCodec.fromBytes(Line.class, saved(task));
+        Line line = RecordCodec.fromBytes(Line.class, withFieldsInLabel());
         TaskStatus failed = line.status().withState(task.createdAt(), TaskState.FAILED, "");
         SavedTask read = SavedTasks.fromBytes(RecordCodec.toBytes(new Line(line.task(), failed),
                 EARLIER)).tasks().getFirst();
