@@ -12,6 +12,9 @@ import java.util.Optional;
 /// A network interface of this host that has addresses, as it was when it was read. The choices of
 /// addresses and subnets are made from these values.
 public record HostInterface(String name, Kind kind, boolean up, int mtu, List<Address> addresses) {
+    /// Each attribute is a system call by name, and an interface can be replaced between two.
+    private static final int READS_MAX = 5;
+
     public enum Kind { LOOPBACK, BRIDGE, OTHER }
 
     /// An address with the length of its subnet's prefix.
@@ -21,7 +24,7 @@ public record HostInterface(String name, Kind kind, boolean up, int mtu, List<Ad
         addresses = List.copyOf(addresses);
     }
 
-    /// Reads all interfaces. One that is removed during the call is left out.
+    /// Reads all interfaces. One that is removed or renamed during the call is left out.
     ///
     /// @throws SocketException if they cannot be read now, as when the process is out of files
     public static List<HostInterface> readAll() throws SocketException {
@@ -29,19 +32,26 @@ public record HostInterface(String name, Kind kind, boolean up, int mtu, List<Ad
         for (NetworkInterface link : NetworkInterface.networkInterfaces().toList()) {
             try {
                 all.add(of(link));
-            } catch (SocketException unreadable) {
-                if (NetworkInterface.getByIndex(link.getIndex()) != null) {
-                    throw unreadable;
-                }
+            } catch (SocketException mayHaveChanged) {
+                read(link.getName()).ifPresent(all::add);
             }
         }
         return all;
     }
 
-    /// Reads the interface with a name, which may be an alias such as `eth0:1`.
+    /// Reads the interface with a name, which may be an alias such as `eth0:1`. Empty if there is
+    /// none, or if it is removed during the call.
     public static Optional<HostInterface> read(String name) throws SocketException {
-        NetworkInterface link = NetworkInterface.getByName(name);
-        return link == null ? Optional.empty() : Optional.of(of(link));
+        for (int attempt = 1; ; attempt++) {
+            NetworkInterface link = NetworkInterface.getByName(name);
+            try {
+                return link == null ? Optional.empty() : Optional.of(of(link));
+            } catch (SocketException mayHaveChanged) {
+                if (attempt == READS_MAX) {
+                    throw mayHaveChanged;
+                }
+            }
+        }
     }
 
     /// Whether an interface has this address now.

@@ -3,6 +3,7 @@ package swarm.io.engine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -243,6 +244,8 @@ public final class TmpfsFiles {
         if (Files.isDirectory(place) && Files.isReadable(place)) {
             try (DirectoryStream<Path> all = Files.newDirectoryStream(place, ours + "*")) {
                 all.forEach(entries::add);
+            } catch (DirectoryIteratorException changed) {
+                throw changed.getCause();
             }
         }
         return entries;

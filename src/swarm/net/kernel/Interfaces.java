@@ -1,6 +1,7 @@
 package swarm.net.kernel;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,8 +68,9 @@ final class Interfaces {
 
     /// Whether this machine has an interface with such a name. Starts no program.
     static boolean any(Predicate<String> name) {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/self/net/dev"))) {
-            return lines.map(line -> line.strip().replaceFirst(":.*", "")).anyMatch(name);
+        try {
+            return Files.readAllLines(Path.of("/proc/self/net/dev"), StandardCharsets.ISO_8859_1)
+                    .stream().map(line -> line.strip().replaceFirst(":.*", "")).anyMatch(name);
         } catch (IOException noLinux) {
             return false;
         }
