@@ -39,7 +39,7 @@ import swarm.runtime.Suspension;
 /// ```text
 /// phase    what it does                                        with
 /// receive  passes the input to the part that it concerns       ManagerSession, EngineMonitor, ...
-/// check    notices that the managers or the engine are silent  ManagerSession, EngineMonitor
+/// check    notices silent managers, and calls that hang        EngineMonitor, HungTasks, ...
 /// advance  changes the tasks' states, chooses their calls      TaskMachine, PendingCalls
 /// route    puts out the routes that have changed               NodeRoutes
 /// save     collects the new statuses, and saves those due      SavedLines
@@ -74,12 +74,13 @@ public final class Agent {
     private final EngineMonitor engine;
     private final UnassignedContainers unassigned = new UnassignedContainers();
     private final StuckContainers stuck = new StuckContainers();
+    private final HungTasks hung = new HungTasks();
     private final Writers writers = new Writers();
     /// The secrets and configs of the tasks.
     private final DependencyStore files = new DependencyStore();
     private final NodeRoutes routes;
     private final AttachedAddresses attached = new AttachedAddresses();
-    private final TaskMachines machines = new TaskMachines(calls, files);
+    private final TaskMachines machines = new TaskMachines(calls, hung, files);
     private final SavedLines saves = new SavedLines(machines);
     private final EarlierVersions versions = new EarlierVersions();
     private final FailedPulls failedPulls = new FailedPulls();
@@ -140,7 +141,7 @@ public final class Agent {
 
     /// Returns the problems of this node: those that the managers receive, and their absence.
     public List<Problem> problems(long now) {
-        return Stream.of(Problem.Kind.ENGINE.ifAny(engine.error(now)), problemsOfParts(),
+        return Stream.of(Problem.Kind.ENGINE.ifAny(engine.error(now)), problemsOfParts(now),
                 machines.problemsIf(alone)).flatMap(List::stream).toList();
     }
 
@@ -159,11 +160,12 @@ public final class Agent {
         return engine.awaited();
     }
 
-    private List<Problem> problemsOfParts() {
+    private List<Problem> problemsOfParts(long now) {
         List<Problem> all = new ArrayList<>(reported.values());
         all.removeIf(problem -> problem.cause().isEmpty());
         if (engine.loss().isEmpty()) {
             all.addAll(stuck.problems());
+            all.addAll(hung.problems(now));
             all.addAll(unassigned.problems(machines.all()));
         }
         all.addAll(volumes.problems());
@@ -378,6 +380,7 @@ public final class Agent {
             case PendingCalls.Caller.OfTask of -> machines.wake(of.task()).ifPresent(machine -> {
                 machine.onAnswer(callFinished.callId(), answer, now, wallClock);
                 stuck.onAnswer(machine, ended.call(), answer);
+                hung.onAnswer(machine.id(), answer);
                 if (routes.onAnswer(machine.task(), ended.call(), answer)) {
                     machine.recreate(wallClock);
                 }
@@ -439,6 +442,13 @@ public final class Agent {
                     : new AgentEvent.ManagersBack()));
         }
         engine.checkSilence(now, out);
+        engine.loss().ifPresent(_ -> hung.onEngineLost(now));
+        for (PendingCalls.Pending overdue : calls.advance(now)) {
+            if (overdue.caller() instanceof PendingCalls.Caller.OfTask(TaskId id)) {
+                machines.find(id).ifPresent(machine ->
+                        hung.onOverdue(machine.task(), overdue.call(), overdue.startedAt()));
+            }
+        }
     }
 
     /// Takes all steps that are possible now. Returns the engine calls to make.
@@ -473,6 +483,7 @@ public final class Agent {
         machine.onHost(self, engine.boot(), routes.isApplied(machine.id()));
         machine.advance(now, wallClock, alone, engine.platform(), files);
         writers.observe(machine);
+        hung.observe(machine);
         routes.prepare(machine.task(), machine.starting());
     }
 
@@ -482,10 +493,15 @@ public final class Agent {
         Optional<String> delay = next.flatMap(call -> call instanceof EngineCall.Create
                 ? unassigned.delay(machine, self) : failedPulls.delay(call, now));
         delay.ifPresent(machine::explainWait);
-        next.filter(call -> delay.isEmpty() && calls.room(call) && !mustWait(machine, call))
-                .map(call -> routes.withPorts(machine.task(), call)).map(versions::mark)
-                .ifPresent(call -> machine.onCallStarted(calls.start(
-                        new PendingCalls.Caller.OfTask(machine.id()), call, started), call));
+        if (next.isEmpty() || delay.isPresent()) {
+            return;
+        }
+        PendingCalls.Lane lane = hung.lane(machine.task(), next.get());
+        if (calls.room(lane) && !mustWait(machine, next.get())) {
+            EngineCall call = versions.mark(routes.withPorts(machine.task(), next.get()));
+            PendingCalls.Caller caller = new PendingCalls.Caller.OfTask(machine.id());
+            machine.onCallStarted(calls.start(caller, call, lane, started), call);
+        }
     }
 
     /// Returns whether the call would start a task before its networks work, or a second writer.
@@ -521,7 +537,7 @@ public final class Agent {
     private void report(long now, Instant wallClock, List<AgentOutput> out) {
         boolean knowsTasks = hasFullSet && engine.error(now).isEmpty();
         caughtUp = session.live() && (caughtUp || knowsTasks && hasNothingToReport());
-        engine.description(now, routes.tables().dataPath(), problemsOfParts())
+        engine.description(now, routes.tables().dataPath(), problemsOfParts(now))
                 .ifPresent(host -> session.describe(host.withCatchingUp(!caughtUp)));
         session.tick(now, wallClock, out);
         if (session.live()) {
@@ -551,6 +567,6 @@ public final class Agent {
         next = Math.min(next, Math.min(engine.deadline(now), routes.tables().deadline()));
         next = Math.min(next, Math.min(unassigned.deadline(now), attached.deadline()));
         next = Math.min(next, Math.min(volumes.deadline(), failedPulls.deadline(now)));
-        return Math.min(next, machines.deadline(now, alone));
+        return Math.min(next, Math.min(calls.deadline(), machines.deadline(now, alone)));
     }
 }

@@ -1,5 +1,9 @@
 package swarm.core.agent;
 
+import static swarm.runtime.Deadline.NEVER;
+
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +18,13 @@ import swarm.runtime.Invariant;
 /// period and pulls for a registry, perhaps for hours, so both have limits of their own and block
 /// nothing else. How many images are fetched at the same time is for the engine to choose. The
 /// monitor limits its own calls, which must not wait behind calls that hang.
+///
+/// A call that is *overdue* gives up its place in the lane, and continues. So calls that hang only
+/// delay the others, however many they are.
 final class PendingCalls {
+    /// Longer than the calls of a busy engine, and shorter than the timeout of an inspection.
+    static final long OVERDUE_MS = 8_000;
+
     /// The part of the agent that made a call.
     sealed interface Caller {
         /// The machine of a task.
@@ -33,12 +43,12 @@ final class PendingCalls {
         record OfWatch() implements Caller { }
     }
 
-    /// A call in progress.
-    record Pending(Caller caller, EngineCall call) { }
+    /// A call in progress. `startedAt` is in monotonic ms.
+    record Pending(Caller caller, EngineCall call, long startedAt) { }
 
-    /// A kind of call, with the most that may be in progress.
+    /// A kind of call, with its number of places. [HungTasks] chooses the calls of SUSPECT.
     enum Lane {
-        WORKING(8), STOPPING(128), PULLING(128), MONITORING(Integer.MAX_VALUE);
+        WORKING(8), SUSPECT(8), STOPPING(128), PULLING(128), MONITORING(Integer.MAX_VALUE);
 
         private final int callsMax;
 
@@ -50,11 +60,33 @@ final class PendingCalls {
     /// By number, until answered.
     private final Map<Long, Pending> pending = new TreeMap<>();
 
-    /// Number of calls in progress in each lane.
+    /// The lanes of the calls that are not overdue, by number, and so the oldest first.
+    private final TreeMap<Long, Lane> places = new TreeMap<>();
+
+    /// Number of places that are taken in each lane.
     private final Map<Lane, Integer> busy = new EnumMap<>(Lane.class);
 
     /// The number of the last call.
     private long last;
+
+    /// The time of the present step, in monotonic ms.
+    private long now;
+
+    /// Begins a step. Returns the calls that have become overdue.
+    List<Pending> advance(long time) {
+        now = time;
+        List<Pending> overdue = new ArrayList<>();
+        while (now >= deadline()) {
+            overdue.add(pending.get(places.firstKey()));
+            release(places.firstKey());
+        }
+        return overdue;
+    }
+
+    /// Returns when the next call is overdue; NEVER if no call has a place.
+    long deadline() {
+        return places.isEmpty() ? NEVER : pending.get(places.firstKey()).startedAt() + OVERDUE_MS;
+    }
 
     boolean room(EngineCall call) {
         return room(lane(call));
@@ -64,20 +96,30 @@ final class PendingCalls {
         return busy.getOrDefault(lane, 0) < lane.callsMax;
     }
 
+    /// Adds a call in its usual lane to the outputs `made`.
+    void start(Caller caller, EngineCall call, List<AgentOutput> made) {
+        start(caller, call, lane(call), made);
+    }
+
     /// Adds a call to the outputs `made`. Returns its number.
-    long start(Caller caller, EngineCall call, List<AgentOutput> made) {
+    long start(Caller caller, EngineCall call, Lane lane, List<AgentOutput> made) {
         last++;
-        pending.put(last, new Pending(caller, call));
-        busy.merge(lane(call), 1, Integer::sum);
+        pending.put(last, new Pending(caller, call, now));
+        places.put(last, lane);
+        busy.merge(lane, 1, Integer::sum);
         made.add(new AgentOutput.Call(last, call));
         return last;
     }
 
     Optional<Pending> end(long id) {
-        Optional<Pending> ended = Optional.ofNullable(pending.remove(id));
-        ended.ifPresent(call -> busy.merge(lane(call.call()), -1, Integer::sum));
+        release(id);
+        return Optional.ofNullable(pending.remove(id));
+    }
+
+    private void release(long id) {
+        Optional.ofNullable(places.remove(id))
+                .ifPresent(lane -> busy.merge(lane, -1, Integer::sum));
         checkLanes();
-        return ended;
     }
 
     private void checkLanes() {
@@ -85,17 +127,18 @@ final class PendingCalls {
         for (int calls : busy.values()) {
             counted += calls;
         }
-        Invariant.check(counted == pending.size(), "the lanes count each call once: {}, {} of {}",
-                busy, counted, pending.size());
+        Invariant.check(counted == places.size(), "the lanes count each call once: {}, {} of {}",
+                busy, counted, places.size());
     }
 
-    boolean isEmpty() {
-        return pending.isEmpty();
+    Collection<Pending> all() {
+        return pending.values();
     }
 
+    /// Whether an inspection is in progress that is not expected to hang.
     boolean anyInspection() {
-        return pending.values().stream()
-                .anyMatch(open -> open.call() instanceof EngineCall.Inspect);
+        return places.entrySet().stream().anyMatch(place -> place.getValue() == Lane.WORKING
+                && pending.get(place.getKey()).call() instanceof EngineCall.Inspect);
     }
 
     static Lane lane(EngineCall call) {

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import swarm.core.engine.Container;
 import swarm.core.agent.PendingCalls.Lane;
-import swarm.core.engine.EngineCall;
 import swarm.core.model.Dependency;
 import swarm.core.model.Problem;
 import swarm.core.model.TaskId;
@@ -50,10 +49,12 @@ final class TaskMachines {
             Comparator.comparing(this::hasEnded).thenComparing(Comparator.naturalOrder());
 
     private final PendingCalls calls;
+    private final HungTasks hung;
     private final DependencyStore held;
 
-    TaskMachines(PendingCalls calls, DependencyStore held) {
+    TaskMachines(PendingCalls calls, HungTasks hung, DependencyStore held) {
         this.calls = calls;
+        this.hung = hung;
         this.held = held;
     }
 
@@ -129,17 +130,17 @@ final class TaskMachines {
 
     /// Makes a machine idle if it has nothing to do or to await but a file or room for a call.
     void idleIfPossible(TaskMachine machine, long now, boolean alone) {
-        Optional<EngineCall> call = machine.nextCall(now);
+        Optional<Lane> lane = machine.nextCall(now).map(call -> hung.lane(machine.task(), call));
         Optional<String> file = machine.status().state() == TaskState.PREPARING
                 && !machine.forgotten() ? held.missingFor(machine.task()) : Optional.empty();
-        if (machine.deadline(now, alone) == NEVER && call.map(next -> !calls.room(next))
+        if (machine.deadline(now, alone) == NEVER && lane.map(next -> !calls.room(next))
                 .orElseGet(() -> isDone(machine) || file.isPresent())) {
             file.ifPresent(id ->
                     awaiting.computeIfAbsent(id, _ -> new TreeSet<>()).add(machine.id()));
             active.remove(machine.id());
             machine.containerId().ifPresent(id -> idle.put(id, machine));
-            call.ifPresent(next -> queued.computeIfAbsent(PendingCalls.lane(next),
-                    _ -> new TreeSet<>(endedLast)).add(machine.id()));
+            lane.ifPresent(next ->
+                    queued.computeIfAbsent(next, _ -> new TreeSet<>(endedLast)).add(machine.id()));
         }
     }
 

@@ -57,7 +57,7 @@ final class UnassignedContainers {
         }
 
         String failure() {
-            return container.name() + ": " + failed.error();
+            return container.name() + ": " + (busy ? "the engine does not answer" : failed.error());
         }
     }
 

@@ -164,10 +164,12 @@ public final class Leftovers implements AutoCloseable {
         Consumer<AgentOutput.Call> start = call -> Thread.ofVirtual().name("removal").start(() ->
                 answers.put(new AgentInput.CallFinished(call.callId(),
                         host.engine().perform(call.call()))));
-        removal.step(List.of()).forEach(start);
-        while (!removal.finished() && !Thread.currentThread().isInterrupted()) {
-            removal.step(answers.take(Long.MAX_VALUE)).forEach(start);
+        removal.step(Time.now(), List.of()).forEach(start);
+        while (!removal.finished(Time.now()) && !Thread.currentThread().isInterrupted()) {
+            List<AgentInput.CallFinished> finished = answers.take(removal.deadline());
+            removal.step(Time.now(), finished).forEach(start);
         }
+        answers.close();
         if (removal.failure().isPresent()) {
             throw new IOException(removal.failure().get());
         }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,15 +95,33 @@ class FormerNodeTest {
                 new FinalRemoval(List.of(SteppedAgent.container("a"), SteppedAgent.container("b")));
         assertEquals(List.of(new AgentOutput.Call(1, new EngineCall.Stop("id-a", Optional.empty())),
                 new AgentOutput.Call(2, new EngineCall.Stop("id-b", Optional.empty()))),
-                removal.step(List.of()));
+                removal.step(0, List.of()));
         assertEquals(List.of(new AgentOutput.Call(3, new EngineCall.Remove("id-b"))),
-                removal.step(List.of(new AgentInput.CallFinished(1,
+                removal.step(0, List.of(new AgentInput.CallFinished(1,
                         new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE, "busy")),
                         new AgentInput.CallFinished(2, new EngineAnswer.Done()))));
-        assertFalse(removal.finished());
-        removal.step(List.of(new AgentInput.CallFinished(3, new EngineAnswer.Done())));
-        assertTrue(removal.finished());
+        assertFalse(removal.finished(0));
+        removal.step(0, List.of(new AgentInput.CallFinished(3, new EngineAnswer.Done())));
+        assertTrue(removal.finished(0));
         assertEquals(Optional.of("web.1.a: busy"), removal.failure());
+    }
+
+    @Test
+    void finalRemovalPassesRemovalsThatHangAndEndsWithoutThem() {
+        FinalRemoval removal = new FinalRemoval(IntStream.range(0, 12)
+                .mapToObj(i -> SteppedAgent.container("t" + i)).toList());
+        List<AgentInput.CallFinished> stopped = removal.step(0, List.of()).stream()
+                .map(stop -> new AgentInput.CallFinished(stop.callId(), new EngineAnswer.Done()))
+                .toList();
+        int removals = removal.step(0, stopped).size();
+        long now = 0;
+        while (!removal.finished(now)) {
+            now = removal.deadline();
+            assertTrue(now < 60_000, "it waits until " + now);
+            removals += removal.step(now, List.of()).size();
+        }
+        assertEquals(12, removals);
+        assertEquals(Optional.of("web.1.t0: the engine does not answer"), removal.failure());
     }
 
     /// Starts the agent beside a running container with these labels, of which null is left out.

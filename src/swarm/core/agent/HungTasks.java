@@ -1,0 +1,127 @@
+package swarm.core.agent;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import swarm.core.agent.PendingCalls.Lane;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.core.model.Problem;
+import swarm.core.model.Task;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+
+/// The tasks whose calls hang although the engine works, as behind a file share, a volume plugin or
+/// a log driver that does not respond. A task counts from its first overdue call until a call for
+/// its container gets a result.
+///
+/// The tasks of one version of a service have the same mounts and log driver. So if one of them
+/// hangs, all use a lane of their own, and their calls and retries delay no other service.
+final class HungTasks {
+    /// How long a call may take before it is reported. A first copy into a volume can be slow.
+    private static final long REPORT_MS = 60_000;
+    private static final int NAMES_MAX = 5;
+    private static final long NANOS_PER_MS = 1_000_000;
+
+    /// `call` is the last one that was overdue. The first was due at `since`, in monotonic ms.
+    private record Entry(Task task, EngineCall call, long since) {
+        /// A stop is not a reason, because it is usually overdue during its grace period.
+        boolean makesSuspect(Task other) {
+            return !(call instanceof EngineCall.Stop) && task.serviceId().equals(other.serviceId())
+                    && task.specVersion().equals(other.specVersion());
+        }
+
+        /// Returns the state that the call would end; empty if it is needed in any state.
+        Optional<TaskState> state() {
+            return switch (call) {
+                case EngineCall.Create _ -> Optional.of(TaskState.PREPARING);
+                case EngineCall.Start _ -> Optional.of(TaskState.STARTING);
+                case EngineCall _ -> Optional.empty();
+            };
+        }
+
+        /// Returns whether the answer to this or a later call shows no progress.
+        boolean stillHangsAfter(EngineAnswer answer) {
+            return switch (answer) {
+                case EngineAnswer.InProgress _ -> true;
+                case EngineAnswer.Inspected(Container shown) ->
+                    call instanceof EngineCall.Start && shown.state() == Container.State.CREATED;
+                case EngineAnswer.Failed failed -> switch (failed.cause()) {
+                    case UNAVAILABLE -> true;
+                    // An engine that creates a container has its name, but does not show it yet.
+                    case CONFLICT, NOT_FOUND -> call instanceof EngineCall.Create;
+                    case REFUSED, FILES_UNSEEN -> false;
+                };
+                case EngineAnswer _ -> false;
+            };
+        }
+    }
+
+    private final SortedMap<TaskId, Entry> hung = new TreeMap<>();
+    /// When the whole engine was last known to be lost, in monotonic ms; MIN_VALUE if never.
+    private long engineLostAt = Long.MIN_VALUE;
+
+    /// Returns the lane for a task's call.
+    Lane lane(Task task, EngineCall call) {
+        Lane usual = PendingCalls.lane(call);
+        return usual == Lane.WORKING && isSuspect(task) ? Lane.SUSPECT : usual;
+    }
+
+    private boolean isSuspect(Task task) {
+        return hung.values().stream().anyMatch(entry -> entry.makesSuspect(task));
+    }
+
+    /// Takes a call that has given up its place. A pull reports its own progress.
+    void onOverdue(Task task, EngineCall call, long startedAt) {
+        if (call instanceof EngineCall.EnsureImage) {
+            return;
+        }
+        long graceNs = call instanceof EngineCall.Stop stop ? stop.graceNs().orElse(0L) : 0;
+        long since = find(task.id()).map(Entry::since).orElse(startedAt + graceNs / NANOS_PER_MS);
+        hung.put(task.id(), new Entry(task, call, since));
+    }
+
+    /// Takes the answer to any call of a task.
+    void onAnswer(TaskId task, EngineAnswer answer) {
+        if (find(task).filter(entry -> entry.stillHangsAfter(answer)).isEmpty()) {
+            hung.remove(task);
+        }
+    }
+
+    /// Follows a task, which may end without the call. Called after each change of a machine.
+    void observe(TaskMachine machine) {
+        boolean hasMovedOn = find(machine.id()).flatMap(Entry::state)
+                .filter(state -> state != machine.status().state()).isPresent();
+        if (hasMovedOn || machine.finished()) {
+            hung.remove(machine.id());
+        }
+    }
+
+    /// Notes that the whole engine is lost, which is the reason for all that has hung until now.
+    void onEngineLost(long now) {
+        engineLostAt = now;
+    }
+
+    /// Returns one problem that names the services whose tasks have hung for long.
+    List<Problem> problems(long now) {
+        TreeSet<String> services = new TreeSet<>();
+        hung.values().stream()
+                .filter(entry -> now - Math.max(entry.since(), engineLostAt) >= REPORT_MS)
+                .forEach(entry -> services.add(entry.task().serviceName()));
+        if (services.isEmpty()) {
+            return List.of();
+        }
+        String names = String.join(", ", services.stream().limit(NAMES_MAX).toList())
+                + (services.size() > NAMES_MAX ? " and others" : "");
+        return List.of(Problem.Kind.TASKS_FAIL.of("containers of " + names + " hang there.")
+                .withRemedy("Check their file shares, volume plugins and log drivers. The tasks "
+                        + "continue once these respond."));
+    }
+
+    private Optional<Entry> find(TaskId task) {
+        return Optional.ofNullable(hung.get(task));
+    }
+}
