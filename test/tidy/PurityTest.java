@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,24 @@ class PurityTest {
     @Test
     void coreTouchesNoClockThreadSocketFileOrChance() throws IOException {
         assertNone(Purity.check(classPathEntry("classes"), LISTS));
+    }
+
+    @Test
+    void eachClassWithACallThatCanBlockIsListed() throws IOException {
+        assertNone(Blocking.check(classPathEntry("classes"),
+                Files.readAllLines(LISTS.resolve("blocking.txt"))));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> findsCallsThatCanBlock() {
+        return Stream.of("java.nio.file.Files.exists(null);", "new java.io.File(\"x\").length();",
+                "new java.net.InetSocketAddress(\"x\", 1);", "new ProcessBuilder().start();",
+                "java.lang.foreign.Linker.nativeLinker();")
+                .map(code -> DynamicTest.dynamicTest(code, () -> {
+                    Path classes = PlantedViolation.compile(scratch, core(code));
+                    assertOne("can block", Blocking.check(classes, List.of()));
+                    assertNone(Blocking.check(classes, List.of("    ca.A")));
+                }));
     }
 
     @Test

@@ -1,11 +1,11 @@
 package swarm.http;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
+import swarm.runtime.HostNames;
 
 /// The address of a server, in the form of DOCKER_HOST: `unix:///path` or `tcp://host:port`. A unix
 /// endpoint has a path and no port; a tcp endpoint has a host and a port. An endpoint with a
@@ -51,9 +51,8 @@ public record Endpoint(String text, String path, String host, int port,
         return port == 0;
     }
 
-    SocketAddress address() {
-        return unix() ? UnixDomainSocketAddress.of(path)
-                : new InetSocketAddress(unbracketed(), port);
+    SocketAddress address() throws IOException {
+        return unix() ? UnixDomainSocketAddress.of(path) : HostNames.resolve(unbracketed(), port);
     }
 
     private String unbracketed() {

@@ -23,6 +23,8 @@ public final class EventLog implements AutoCloseable {
     static final int LINES_MAX = 10_000;
     private static final long CLOSE_MS = 1_000;
     private static final long QUIET_MS = 1_000;
+    /// Longer than a restart of the journal takes.
+    private static final long BLOCKED_MS = 60_000;
 
     private final PrintStream out;
     /// Whether each line begins with its priority.
@@ -30,8 +32,11 @@ public final class EventLog implements AutoCloseable {
     private final Consumer<Throwable> onFailure;
     private final LongAdder missed = new LongAdder();
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(LINES_MAX), Thread.ofVirtual().name("log").factory(),
+            new ArrayBlockingQueue<>(LINES_MAX), Thread.ofPlatform().daemon().name("log").factory(),
             (_, _) -> missed.increment());
+
+    /// When the write in progress began, in monotonic ms; NEVER if there is none. Set by the writer.
+    private volatile long writingSince = Deadline.NEVER;
 
     /// A sentence is not logged again before `until`, in monotonic ms. `unsaid` is the number of
     /// its lines that were suppressed.
@@ -152,13 +157,20 @@ public final class EventLog implements AutoCloseable {
         quiet.put(key, new Quiet(Time.now() + QUIET_MS, 0));
     }
 
+    /// Returns whether the reader of the log has taken nothing for long.
+    public boolean isBlocked() {
+        return writingSince <= Time.now() - BLOCKED_MS;
+    }
+
     private void write(String line) {
+        writingSince = Time.now();
         out.println(line);
         long gone = missed.sumThenReset();
         if (gone > 0) {
             out.println(format(Journal.Priority.WARNING,
                     gone + " log lines were dropped: the reader of the log is too slow"));
         }
+        writingSince = Deadline.NEVER;
     }
 
     /// Writes the remaining lines, but waits no longer than `CLOSE_MS` for their reader.

@@ -62,6 +62,12 @@ public final class Subprocess {
     /// @throws IOException if it cannot be started, or has to be killed because it hangs
     public static Result run(String input, long timeoutS, String program, String... arguments)
             throws IOException {
+        // The search of PATH and the start of the shell can meet a file share.
+        return BlockingCalls.run("program", () -> findAndRun(input, timeoutS, program, arguments));
+    }
+
+    private static Result findAndRun(String input, long timeoutS, String program,
+            String... arguments) throws IOException {
         List<String> words = new ArrayList<>(List.of(file(program)));
         words.addAll(List.of(arguments));
         ForkServer idle = IDLE.poll();

@@ -14,6 +14,7 @@ import swarm.core.model.HostPort;
 import swarm.core.model.Problem;
 import swarm.core.protocol.Greeting;
 import swarm.json.Since;
+import swarm.runtime.HostNames;
 import swarm.runtime.NodeTimeouts;
 
 /// Connects to a node's port: TCP, TLS handshake and greetings. Failures are
@@ -158,7 +159,7 @@ public final class Dialer {
     private static InetSocketAddress resolved(String addr) throws IOException {
         HostPort named = HostPort.of(addr, 0).filter(there -> !there.host().isEmpty()).orElseThrow(
                 () -> new UnknownHostException("expected host:port or [IPv6 address]:port"));
-        InetSocketAddress to = new InetSocketAddress(named.host(), named.port());
+        InetSocketAddress to = HostNames.resolve(named.host(), named.port());
         if (to.isUnresolved()) {
             throw new UnknownHostException("no such host");
         }

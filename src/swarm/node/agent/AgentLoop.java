@@ -34,9 +34,11 @@ import swarm.runtime.RetriedWrite;
 import swarm.runtime.Time;
 
 /// The thread that owns an agent. Calls to the engine run on virtual threads, as many at once as
-/// the agent requests, and their results return as inputs. Another thread writes the saves of a
-/// [SaveQueue]. If the disk is full the agent continues without saving, because the managers have
-/// the tasks too. It saves them once there is room.
+/// the agent requests, and their results return as inputs. A call that waits for the engine holds
+/// no thread of the system, and one that reads a user's path has `BlockingCalls` do that.
+///
+/// Another thread writes the saves of a [SaveQueue]. If the disk is full the agent continues
+/// without saving, because the managers have the tasks too. It saves them once there is room.
 public final class AgentLoop implements AutoCloseable {
     /// How long a stop waits for the managers. It must not delay the shutdown of a host.
     private static final long ANNOUNCE_MS = 3_000;
@@ -59,6 +61,8 @@ public final class AgentLoop implements AutoCloseable {
     private Future<?> retry = CompletableFuture.completedFuture("");
     /// The problem of the disk that the agent was given last; empty for none.
     private Problem slowDisk = Problem.Kind.SLOW_DISK.of("");
+    /// Whether the agent was last given the problem of a blocked log.
+    private boolean logBlocked;
     private final CountDownLatch readyToStop = new CountDownLatch(1);
     private final AgentLog lines;
 
@@ -159,6 +163,7 @@ public final class AgentLoop implements AutoCloseable {
                     step(new AgentInput.Tick());
                 }
                 checkDisk();
+                checkLog();
                 current = agent.problems(Time.now());
                 refusal = agent.refusal();
                 awaitsEngine = agent.awaitsEngine();
@@ -207,6 +212,16 @@ public final class AgentLoop implements AutoCloseable {
         if (!found.equals(slowDisk)) {
             slowDisk = found;
             step(new AgentInput.ProblemChanged(found));
+        }
+    }
+
+    private void checkLog() {
+        if (host.log().isBlocked() != logBlocked) {
+            logBlocked = !logBlocked;
+            step(new AgentInput.ProblemChanged(Problem.Kind.OTHER
+                    .of(logBlocked ? "the reader of its daemon's log takes no lines." : "")
+                    .withRemedy("Check the journal, or whatever reads the daemon's standard error; "
+                            + "lines are lost once the queue is full.")));
         }
     }
 

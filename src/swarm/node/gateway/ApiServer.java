@@ -71,8 +71,12 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
         }
     }
 
-    /// Returns the resolver of images; empty unless this node is a manager with a Docker engine.
+    /// Returns the resolver of images; empty unless this node is a manager with a Docker engine
+    /// that does not hang.
     private Optional<ImageResolver> images() {
+        if (gateway.refusalIfHung().isPresent()) {
+            return Optional.empty();
+        }
         return lifecycle.member().flatMap(node -> node.manager().flatMap(manager ->
                 gateway.docker().map(docker -> new ImageResolver(docker.images().origins(),
                         manager.view(), node.state().node()))));

@@ -2,7 +2,6 @@ package swarm.node.gateway;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +25,7 @@ import swarm.io.engine.docker.DockerContext;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.io.engine.docker.JsonLines;
 import swarm.io.engine.docker.NetworkIds;
+import swarm.io.engine.docker.SharedSocket;
 import swarm.io.engine.process.ProcessEngine;
 import swarm.json.Json;
 import swarm.runtime.IoConsumer;
@@ -42,6 +42,8 @@ public final class EngineGateway implements AutoCloseable {
             "Docker-Experimental");
     /// Creating a hundred containers at once keeps an engine busy for this long.
     private static final Timeouts PATIENT = new Timeouts(2_000, 120_000, 30_000);
+    /// An engine that does not answer a ping in this time counts as lost for the agent too.
+    private static final Timeouts PING = new Timeouts(2_000, 10_000, 10_000);
     private static final int ANSWER_BYTES_MAX = 64 << 20;
     private static final String LOGIN = "X-Registry-Auth";
 
@@ -54,6 +56,7 @@ public final class EngineGateway implements AutoCloseable {
     private final CachedEngineReply version = new CachedEngineReply(() -> object("/version"));
     private final CachedEngineReply info = new CachedEngineReply(() -> object("/info"));
     private final CachedEngineReply abilities = new CachedEngineReply(this::ping);
+    private final EnginePing pings = new EnginePing(() -> query(PING, "/_ping").close());
 
     private EngineGateway(Engine engine, String kind, StateDir dir) {
         this.engine = engine;
@@ -85,7 +88,7 @@ public final class EngineGateway implements AutoCloseable {
         };
         EngineGateway gateway = new EngineGateway(engine, kind, dir);
         Path place = Path.of(gateway.api.map(docker -> docker.endpoint().path()).orElse(""));
-        if (Files.exists(place) && Files.isSameFile(place, socket)) {
+        if (SharedSocket.isSame(place.toAbsolutePath(), socket)) {
             engine.close();
             throw new IOException("DOCKER_HOST names this daemon's own socket, unix://" + place
                     + "; unset it, or name the socket of a Docker engine");
@@ -143,10 +146,20 @@ public final class EngineGateway implements AutoCloseable {
         return info.get();
     }
 
+    /// Returns the answer in place of the engine's if the whole engine hangs.
+    Optional<ApiResponse> refusalIfHung() {
+        return api.filter(_ -> pings.hangs()).map(docker -> ApiResponse.error(503,
+                "the engine at " + docker.endpoint().text() + " does not answer; restart it"));
+    }
+
     /// Returns the engine's answer to a request that a client sent to this daemon.
     ApiResponse ask(Request request, byte[] body) throws IOException {
         if (api.isEmpty()) {
             return ApiResponse.error(501, unavailable(request));
+        }
+        Optional<ApiResponse> hung = refusalIfHung();
+        if (hung.isPresent()) {
+            return hung.get();
         }
         Headers json = Headers.of("Content-Type", "application/json");
         Headers headers = !request.headers().has(LOGIN) ? json

@@ -16,6 +16,7 @@ import swarm.core.model.Phrases;
 import swarm.http.HttpException;
 import swarm.io.wire.IpText;
 import swarm.runtime.HostInterface;
+import swarm.runtime.HostNames;
 
 /// Chooses the address by which the other nodes reach this one, as Docker does: the address or
 /// interface that the user named, perhaps with a port, or otherwise the only address of this
@@ -133,7 +134,7 @@ public final class AdvertiseAddress {
         }
         HostPort there = parse(manager);
         try (DatagramSocket probe = new DatagramSocket()) {
-            probe.connect(new InetSocketAddress(there.host(), there.port()));
+            probe.connect(HostNames.resolve(there.host(), there.port()));
             return new HostPort(IpText.of(probe.getLocalAddress()), listened.port());
         } catch (SocketException | UncheckedIOException unreachable) {
             return new HostPort(singleAddress(), listened.port());

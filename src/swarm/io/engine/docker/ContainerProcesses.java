@@ -7,7 +7,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import swarm.core.engine.Container;
 import swarm.io.engine.ProcessStat;
 
@@ -32,6 +34,9 @@ final class ContainerProcesses {
     private volatile boolean liveRestore;
     private volatile boolean refused;
 
+    /// By container id, the main processes that inspections have shown. [#exited] drops old ones.
+    private final Map<String, Long> pids = new ConcurrentHashMap<>();
+
     /// `local` is false for an engine on another machine.
     ContainerProcesses(boolean local) {
         missed = !local;
@@ -48,6 +53,25 @@ final class ContainerProcesses {
                 missed = true;
             }
         }
+        if (found && container.alive()) {
+            pids.put(container.id(), container.pid());
+        }
+    }
+
+    /// Returns the containers that are listed as running although their process has ended. An
+    /// engine whose log driver is blocked never completes such an exit, and sends no event for it.
+    List<Container> exited(List<Container> listed) {
+        TreeSet<String> ended = new TreeSet<>();
+        pids.forEach((id, pid) -> {
+            if (Files.notExists(PROCESSES.resolve("" + pid))) {
+                ended.add(id);
+            }
+        });
+        List<Container> exited = listed.stream()
+                .filter(container -> container.alive() && ended.contains(container.id())).toList();
+        exited.forEach(container -> ended.remove(container.id()));
+        ended.forEach(pids::remove);
+        return exited;
     }
 
     void onDescribed(boolean hasLiveRestore) {

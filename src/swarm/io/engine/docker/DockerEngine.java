@@ -2,6 +2,7 @@ package swarm.io.engine.docker;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import swarm.core.engine.EngineEvent;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.HostSettings;
 import swarm.core.model.LogOptions;
+import swarm.core.model.Mount;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Problem;
 import swarm.core.model.Subnet;
@@ -27,6 +29,8 @@ import swarm.io.engine.HostBoot;
 import swarm.io.engine.LogFrame;
 import swarm.io.engine.TmpfsFiles;
 import swarm.json.Json;
+import swarm.runtime.BlockingCalls;
+import swarm.runtime.IoAction;
 
 /// A Docker engine, used through its API on a unix socket or TCP. Every call has a timeout and
 /// returns a result. The engine's error messages are passed on in one line.
@@ -35,6 +39,8 @@ public final class DockerEngine implements Engine {
     private static final Timeouts CALL = new Timeouts(2_000, 120_000, 30_000);
     /// How much longer than the grace period a stop may take before it counts as failed.
     private static final long STOP_SLACK_MS = 30_000;
+    /// How long a list waits for the changes to its containers, of which some may hang.
+    private static final long ADJUST_MS = 2_000;
 
     private final DockerApi api;
     private final String label;
@@ -46,6 +52,9 @@ public final class DockerEngine implements Engine {
     private final SocketMounts socketMounts;
     private final ContainerProcesses processes;
     private final IdLabels ids;
+    private final BlockingCalls<EngineCall, Boolean> adjusting = new BlockingCalls<>("adjust");
+    /// Receives the events of the last watch. Set by any thread.
+    private volatile Consumer<EngineEvent> listener = _ -> { };
     /// The file access that the engine needs, from its last description. Absent before the
     /// first one. Set by any thread.
     private volatile Optional<FileAccess> access = Optional.empty();
@@ -80,8 +89,7 @@ public final class DockerEngine implements Engine {
                         processes.ended(find.containerIds()), processes.liveRestore());
                 case EngineCall.Inspect inspect -> inspect(inspect);
                 case EngineCall.EnsureImage image -> pulls.ensure(image);
-                case EngineCall.Create(EngineCall.ContainerRequest request) ->
-                    networks.create(() -> create(request));
+                case EngineCall.Create(EngineCall.ContainerRequest request) -> create(request);
                 case EngineCall.Start start ->
                     done(api.call(CALL, "POST", path(start.container()) + "/start"));
                 case EngineCall.Stop(String container, Optional<Long> graceNs) ->
@@ -97,8 +105,9 @@ public final class DockerEngine implements Engine {
         }
     }
 
-    @Override public Watch watch(Consumer<EngineEvent> listener) {
-        EngineEvents events = new EngineEvents(api, label, images.holds(), listener);
+    @Override public Watch watch(Consumer<EngineEvent> next) {
+        listener = next;
+        EngineEvents events = new EngineEvents(api, label, images.holds(), next);
         events.start();
         return events;
     }
@@ -178,6 +187,7 @@ public final class DockerEngine implements Engine {
             queries.add(Json.obj().with("id", Json.arr(whole)));
         }
         List<Container> all = new ArrayList<>();
+        List<IoAction> adjustments = new ArrayList<>();
         for (Json.Obj filters : queries) {
             EngineResponse found = api.ask("/containers/json?all=1&filters="
                     + Request.escaped(filters.text()));
@@ -191,16 +201,30 @@ public final class DockerEngine implements Engine {
                 Container listed = ids.listed(container.asObj());
                 all.add(listed);
                 if (list.ids().contains(listed.attachment())) {
-                    networks.adjust(container.asObj());
+                    adjustments.add(() -> networks.adjust(container.asObj()));
                 } else if (listed.isTask()) {
-                    networks.adjustTask(container.asObj());
+                    adjustments.add(() -> networks.adjustTask(container.asObj()));
                 }
             }
         }
+        adjusting.await(list, ADJUST_MS, () -> adjust(adjustments));
         if (list.label().equals(label)) {
+            processes.exited(all).forEach(exited -> listener.accept(
+                    new EngineEvent.ContainerChanged(exited.id(), exited.name())));
             socketMounts.onListed(all.stream().map(Container::name).toList());
         }
         return new EngineAnswer.Listed(all);
+    }
+
+    private static boolean adjust(List<IoAction> containers) throws IOException {
+        for (IoAction container : containers) {
+            try {
+                container.run();
+            } catch (SocketTimeoutException hangs) {
+                // The next list tries this container again.
+            }
+        }
+        return true;
     }
 
     /// Removes the files of containers that have ended, and cancels pulls that nobody waits for.
@@ -230,7 +254,19 @@ public final class DockerEngine implements Engine {
         return new EngineAnswer.Inspected(inspected);
     }
 
+    /// The engine reads the sources of bind mounts too, so it is not called while one hangs.
     private EngineAnswer create(EngineCall.ContainerRequest request) throws IOException {
+        List<Mount> binds = SharedSocket.binds(request.spec());
+        Optional<SharedSocket.Places> sockets = socket.find(binds);
+        if (sockets.isEmpty()) {
+            return new EngineAnswer.InProgress("waiting for the file system of "
+                    + String.join(" or ", binds.stream().map(Mount::source).toList()));
+        }
+        return networks.createTask(request.networks(), () -> create(request, sockets.get()));
+    }
+
+    private EngineAnswer create(EngineCall.ContainerRequest request, SharedSocket.Places sockets)
+            throws IOException {
         Optional<EngineAnswer> tooOld = IgnoredOptions.refusal(api, request.spec().mounts());
         if (tooOld.isPresent()) {
             return tooOld.get();
@@ -253,14 +289,14 @@ public final class DockerEngine implements Engine {
             return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, refused.getMessage());
         }
         try {
-            return createWith(dir, users, request);
+            return createWith(dir, users, request, sockets);
         } finally {
             files.made(dir);
         }
     }
 
-    private EngineAnswer createWith(Path dir, FileAccess users,
-            EngineCall.ContainerRequest request) throws IOException {
+    private EngineAnswer createWith(Path dir, FileAccess users, EngineCall.ContainerRequest request,
+            SharedSocket.Places sockets) throws IOException {
         Optional<Subnet> subnet = request.host().publishSubnet()
                 .filter(_ -> request.hostPorts().stream().anyMatch(PortConfig::onHost));
         List<String> addresses = subnet.isEmpty() ? List.of("")
@@ -276,7 +312,7 @@ public final class DockerEngine implements Engine {
         }
         Json.Obj body = socket.mounted(networks.attached(
                 ContainerJson.create(request, dir, users.labelled(), addresses), request),
-                request.spec());
+                request.spec(), sockets);
         String image = images.localName(request.spec().image());
         List<String> imageVolumes =
                 request.spec().mounts().isEmpty() ? List.of() : images.volumes(image);
@@ -284,7 +320,8 @@ public final class DockerEngine implements Engine {
         EngineResponse made = api.post(CALL, target, body.with("Image", image));
         if (made.status() == 201) {
             String id = made.object("Id").str("Id");
-            Optional<EngineAnswer> noSocket = linkSocket(id, socket.links(request.spec()));
+            Optional<EngineAnswer> noSocket =
+                    linkSocket(id, SharedSocket.links(request.spec(), sockets));
             if (noSocket.isPresent()) {
                 return noSocket.get();
             }

@@ -5,7 +5,9 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -27,7 +29,7 @@ import swarm.runtime.IoSupplier;
 /// network is a bridge.
 ///
 /// An engine lets go of a network that only created containers have, which then cannot start. So
-/// containers are made by [#create], and no network is removed meanwhile.
+/// containers are made by [#create] or [#createTask], which keep their networks.
 public final class DockerNetworks implements AutoCloseable {
     private static final Timeouts CALL = new Timeouts(2_000, 30_000, 10_000);
 
@@ -48,6 +50,8 @@ public final class DockerNetworks implements AutoCloseable {
     private final ResolverFiles resolvers;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final Object[] nameLocks = Stream.generate(Object::new).limit(NAME_LOCKS).toArray();
+    /// The networks of the tasks that are being created, by name, once for each task.
+    private final Queue<String> reserved = new ConcurrentLinkedQueue<>();
     /// Whether `sweep` was called since the networks were last listed for it.
     private final AtomicBoolean sweepDue = new AtomicBoolean();
 
@@ -87,6 +91,19 @@ public final class DockerNetworks implements AutoCloseable {
             return container.get();
         } finally {
             lock.readLock().unlock();
+        }
+    }
+
+    /// Runs the creation of a task's container, and keeps its networks. Others can be removed,
+    /// because a creation can hang for as long as a volume does, and their subnets may be needed.
+    <T> T createTask(List<EngineCall.Endpoint> endpoints, IoSupplier<T> container)
+            throws IOException {
+        List<String> names = endpoints.stream().map(each -> each.network().name()).toList();
+        create(() -> reserved.addAll(names));
+        try {
+            return container.get();
+        } finally {
+            names.forEach(reserved::remove);
         }
     }
 
@@ -304,6 +321,8 @@ public final class DockerNetworks implements AutoCloseable {
     }
 
     private void removeUnused() throws IOException {
+        // Before the list of containers, which shows a container once its reservation has ended.
+        TreeSet<String> used = new TreeSet<>(reserved);
         List<Json.Obj> idle =
                 networkIds.copies(Json.obj().with("dangling", Json.arr(List.of("true"))));
         if (idle.isEmpty()) {
@@ -313,7 +332,6 @@ public final class DockerNetworks implements AutoCloseable {
         if (users.status() != 200) {
             return;
         }
-        TreeSet<String> used = new TreeSet<>();
         for (Json user : users.json().asArr()) {
             used.addAll(user.asObj().obj("NetworkSettings").obj("Networks").members().keySet());
         }

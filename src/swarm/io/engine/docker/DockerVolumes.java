@@ -1,6 +1,7 @@
 package swarm.io.engine.docker;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -53,7 +54,7 @@ final class DockerVolumes {
                     .filter(mount -> mount.bool("RW")).map(mount -> mount.str("Name"))
                     .filter(volumes::containsKey).toList();
             boolean isTask = container.obj("Labels").find(Container.TASK).isPresent();
-            if (!isTask && !written.isEmpty() && runs(container.str("Id"), api, timeouts)) {
+            if (!isTask && !written.isEmpty() && runs(container.str("Id"), api)) {
                 written.forEach(name -> volumes.put(name, volumes.get(name).withBusy(true)));
             }
         }
@@ -61,10 +62,14 @@ final class DockerVolumes {
     }
 
     /// An engine may send the event of a container's end before it updates its list. An inspect
-    /// waits for that.
-    private static boolean runs(String id, DockerApi api, Timeouts timeouts) throws IOException {
-        EngineResponse answer = api.call(timeouts, "GET", "/containers/" + id + "/json");
-        return answer.status() == 200 && answer.json().asObj().obj("State").bool("Running");
+    /// waits for that. For a container that hangs, the list counts.
+    private static boolean runs(String id, DockerApi api) throws IOException {
+        try {
+            EngineResponse answer = api.ask("/containers/" + id + "/json");
+            return answer.status() == 200 && answer.json().asObj().obj("State").bool("Running");
+        } catch (SocketTimeoutException hangs) {
+            return true;
+        }
     }
 
     private static Volume.Driver driver(Json.Obj volume) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import swarm.runtime.BlockingCalls;
 
 /// The indexes and manifests that an engine with the classic store has pulled. They prove that an
 /// image has a registry's digest. The engine keeps them as long as the image, but its API does not
@@ -19,8 +20,8 @@ record PulledManifests(Path engineRoot) {
             "containerd/daemon/io.containerd.content.v1.content", "content/data");
 
     /// Returns the [VerifiedArchive#chain] from a digest to an image's id; empty if it has a gap.
-    Optional<byte[]> chain(String digest, String id) {
-        return VerifiedArchive.chain(digest, id, this::read);
+    Optional<byte[]> chain(String digest, String id) throws IOException {
+        return BlockingCalls.run("manifests", () -> VerifiedArchive.chain(digest, id, this::read));
     }
 
     private Optional<byte[]> read(String digest) {

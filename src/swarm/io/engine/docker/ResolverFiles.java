@@ -18,6 +18,7 @@ import java.util.Optional;
 import swarm.core.model.Problem;
 import swarm.core.model.ResolverSettings;
 import swarm.json.Json;
+import swarm.runtime.BlockingCalls;
 import swarm.runtime.Cache;
 
 /// Gives the swarm's name server to containers whose engine does not ask it for them. The engine's
@@ -96,8 +97,7 @@ final class ResolverFiles implements AutoCloseable {
             setLastServer(container, found.get());
         } else {
             Addition first = Addition.first(gateways.getFirst());
-            watch(found.get().directory(), first);
-            write(found.get().directory(), first);
+            change(found.get().directory(), first, first);
         }
     }
 
@@ -130,15 +130,23 @@ final class ResolverFiles implements AutoCloseable {
     private void setLastServer(Json.Obj container, Created found) throws IOException {
         Addition last = !mayNotForward(container) ? Addition.NONE
                 : found.serverAmong(gateways(container)).map(Addition::last).orElse(Addition.NONE);
-        watch(found.directory(), status(container).equals("running") ? Addition.NONE : last);
-        write(found.directory(), last);
+        change(found.directory(), last, status(container).equals("running") ? Addition.NONE : last);
     }
 
     /// Leaves a container's file to the engine again.
     void reset(String container) throws IOException {
-        created(container).ifPresent(found -> {
-            watch(found.directory(), Addition.NONE);
-            write(found.directory(), Addition.NONE);
+        Optional<Created> found = created(container);
+        if (found.isPresent()) {
+            change(found.get().directory(), Addition.NONE, Addition.NONE);
+        }
+    }
+
+    /// Sets the addition `now`, and the one for later starts. The engine's files may be on a share.
+    private void change(Path directory, Addition now, Addition later) throws IOException {
+        BlockingCalls.run("resolver-file", () -> {
+            watch(directory, later);
+            write(directory, now);
+            return directory;
         });
     }
 
@@ -188,7 +196,7 @@ final class ResolverFiles implements AutoCloseable {
             if (watcher.isEmpty()) {
                 WatchService made = directory.getFileSystem().newWatchService();
                 watcher = Optional.of(made);
-                Thread.ofVirtual().name("resolver-files").start(() -> follow(made));
+                Thread.ofPlatform().daemon().name("resolver-files").start(() -> follow(made));
             }
             WatchKey key = directory.register(watcher.get(), StandardWatchEventKinds.ENTRY_MODIFY);
             additions.put(key, addition);

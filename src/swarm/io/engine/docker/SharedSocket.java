@@ -14,6 +14,7 @@ import swarm.core.model.ContainerSpec;
 import swarm.core.model.Mount;
 import swarm.io.disk.Directories;
 import swarm.json.Json;
+import swarm.runtime.BlockingCalls;
 
 /// The daemon's socket in containers. Many public stacks mount the engine's socket,
 /// `/var/run/docker.sock`, and expect the API of a swarm node there. Their tasks get the daemon's
@@ -22,10 +23,26 @@ import swarm.json.Json;
 /// A mounted file stays the one that it was, and each start of the daemon makes another socket.
 /// Therefore the container mounts a directory with a hard link to the socket, and has a symbolic
 /// link to that at the place that it asked for.
-public record SharedSocket(Path socket, String engine) {
+public final class SharedSocket {
+    /// Longer than a call keeps its place in the agent's lane, so that other calls get their turn.
+    private static final long SEARCH_MS = 10_000;
     private static final String NAME = "docker.sock";
     private static final List<String> STANDARD =
             List.of("/var/run/docker.sock", "/run/docker.sock");
+
+    /// The places at which a container has the engine's socket: `mounted` by itself, or in mounted
+    /// directories.
+    record Places(List<String> mounted, List<String> inDirectories) { }
+
+    private final Path socket;
+    /// The path of the engine's socket.
+    private final String engine;
+    private final BlockingCalls<List<Mount>, Places> searches = new BlockingCalls<>("bind-sources");
+
+    SharedSocket(Path socket, String engine) {
+        this.socket = socket;
+        this.engine = engine;
+    }
 
     /// Links a new socket into the directory, if some container has used it.
     public static void renew(Path socket) throws IOException {
@@ -54,7 +71,8 @@ public record SharedSocket(Path socket, String engine) {
                         .anyMatch(known -> isSame(file, Path.of(known)));
     }
 
-    private static boolean isSame(Path one, Path other) {
+    /// Returns whether an absolute path and another one name the same file; false if one is absent.
+    public static boolean isSame(Path one, Path other) {
         try {
             return one.isAbsolute() && Files.isSameFile(one, other);
         } catch (IOException absent) {
@@ -62,30 +80,39 @@ public record SharedSocket(Path socket, String engine) {
         }
     }
 
-    /// Returns the source of a bind mount; empty for other mounts, and for what is not a path.
-    private static Optional<Path> source(Mount mount) {
-        return Optional.of(mount).filter(its -> its.type().orElse(Mount.Type.BIND)
-                == Mount.Type.BIND && !(its.source() + its.target()).contains("\0"))
-                .map(its -> Path.of(its.source()));
+    /// Returns whether a mount is a bind mount, and has paths as its source and target.
+    private static boolean isBind(Mount mount) {
+        return mount.type().orElse(Mount.Type.BIND) == Mount.Type.BIND
+                && !(mount.source() + mount.target()).contains("\0");
     }
 
-    /// Returns the places at which a container mounts the socket itself.
-    private List<String> wanted(ContainerSpec spec) {
-        return spec.mounts().stream().filter(mount -> source(mount).filter(this::isSocket)
-                .isPresent()).map(Mount::target).toList();
+    /// Returns the bind mounts of a container, which may have the socket.
+    static List<Mount> binds(ContainerSpec spec) {
+        return spec.mounts().stream().filter(SharedSocket::isBind).toList();
     }
 
-    /// Returns the places at which a container has the engine's socket in a mounted directory.
-    private List<String> inDirectories(ContainerSpec spec) {
-        return spec.mounts().stream().filter(mount -> source(mount).map(dir -> dir.resolve(NAME))
-                .filter(file -> Files.exists(file) && isSocket(file) && !isSame(file, socket))
-                .isPresent()).map(mount -> Path.of(mount.target(), NAME).toString()).toList();
+    /// Finds the socket in bind mounts. Returns empty if that takes longer than [#SEARCH_MS],
+    /// because a source is on a file share that hangs.
+    Optional<Places> find(List<Mount> binds) throws IOException {
+        if (binds.isEmpty()) {
+            return Optional.of(new Places(List.of(), List.of()));
+        }
+        return searches.await(binds, SEARCH_MS, () -> new Places(
+                binds.stream().filter(bind -> isSocket(Path.of(bind.source())))
+                        .map(Mount::target).toList(),
+                binds.stream().filter(bind -> hasEngineSocket(Path.of(bind.source())))
+                        .map(bind -> Path.of(bind.target(), NAME).toString()).toList()));
+    }
+
+    private boolean hasEngineSocket(Path directory) {
+        Path file = directory.resolve(NAME);
+        return Files.exists(file) && isSocket(file) && !isSame(file, socket);
     }
 
     /// Returns the places that get the symbolic link. A read-only root cannot have one, and another
     /// mount would hide it.
-    List<String> links(ContainerSpec spec) {
-        return wanted(spec).stream().filter(place -> !spec.readOnly()
+    static List<String> links(ContainerSpec spec, Places found) {
+        return found.mounted().stream().filter(place -> !spec.readOnly()
                 && place.getBytes(StandardCharsets.UTF_8).length < TarHeader.NAME_BYTES
                 && spec.mounts().stream().map(Mount::target).noneMatch(other ->
                         !other.equals(place) && inImage(place).startsWith(inImage(other) + "/")))
@@ -101,15 +128,15 @@ public record SharedSocket(Path socket, String engine) {
     /// Returns the body of the container's create with the daemon's socket in place of the
     /// engine's. A place without a link gets the socket itself, which [SocketMounts]
     /// renews. All these mounts are read-only: a task can connect, but not change who may.
-    Json.Obj mounted(Json.Obj body, ContainerSpec spec) throws IOException {
-        List<String> wanted = wanted(spec);
-        List<String> places = Stream.concat(wanted.stream(), inDirectories(spec).stream()
+    Json.Obj mounted(Json.Obj body, ContainerSpec spec, Places found) throws IOException {
+        List<String> wanted = found.mounted();
+        List<String> places = Stream.concat(wanted.stream(), found.inDirectories().stream()
                 .filter(place -> wanted.stream().map(SharedSocket::inImage)
                         .noneMatch(inImage(place)::equals))).toList();
         if (places.isEmpty()) {
             return body;
         }
-        List<String> links = links(spec);
+        List<String> links = links(spec, found);
         List<Json> mounts = new ArrayList<>(body.obj("HostConfig").arr("Mounts"));
         mounts.removeIf(mount -> wanted.contains(mount.asObj().str("Target")));
         places.stream().filter(place -> !links.contains(place))

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import swarm.json.Json;
+import swarm.runtime.BlockingCalls;
 
 /// Keeps the daemon's socket working in the tasks that mount it, such as a reverse proxy.
 ///
@@ -20,8 +21,11 @@ public final class SocketMounts {
     /// The fields of a line in /proc/PID/mountinfo. (proc_pid_mountinfo(5))
     private static final int ROOT = 3;
     private static final int MOUNT_POINT = 4;
+    /// How long an inspection waits for a mount, whose place may be below a file share that hangs.
+    private static final long REMOUNT_MS = 5_000;
 
     private final Path socket;
+    private final BlockingCalls<Long, Boolean> remounts = new BlockingCalls<>("remount");
     /// The names of the running containers with a deleted socket. Guarded by this.
     private final TreeSet<String> broken = new TreeSet<>();
     /// Receives the cause of a problem, or an empty text at its end. Absent before the node is in a
@@ -39,9 +43,13 @@ public final class SocketMounts {
     }
 
     /// Takes the engine's description of a container. A new daemon inspects all of its tasks.
-    synchronized void onInspected(Json.Obj container) {
-        String name = container.str("Name").replace("/", "");
-        boolean works = !mountsSocket(container) || remount(container.obj("State").num("Pid"));
+    void onInspected(Json.Obj container) throws IOException {
+        long pid = container.obj("State").num("Pid");
+        onChecked(container.str("Name").replace("/", ""), !mountsSocket(container)
+                || remounts.await(pid, REMOUNT_MS, () -> remount(pid)).orElse(false));
+    }
+
+    private synchronized void onChecked(String name, boolean works) {
         boolean changed = works ? broken.remove(name) : broken.add(name);
         if (changed) {
             report();
