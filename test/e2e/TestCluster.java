@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.opentest4j.TestAbortedException;
 import run.TestPaths;
 import swarm.json.Json;
@@ -28,6 +29,9 @@ public final class TestCluster implements AutoCloseable {
     private String jar = TestPaths.jar();
     /// The further fields of the request to `init`; empty for the default settings.
     private String settings = ",\"Spec\":{\"Dispatcher\":{\"HeartbeatPeriod\":1000000000}}";
+
+    /// The program under which each daemon is started; empty for none.
+    private IntFunction<List<String>> wrapper = _ -> List.of();
 
     private TestCluster(int managers, Optional<TestNetwork> net) {
         this.managers = managers;
@@ -79,11 +83,25 @@ public final class TestCluster implements AutoCloseable {
     /// The same, with further flags of `dockerd`.
     public static TestCluster onEngines(int managers, int workers, Preparation first, String flags)
             throws IOException {
-        TestCluster cluster =
-                new TestCluster(managers, Optional.of(TestNetwork.of(managers + workers)));
+        return onEngines(new TestCluster(managers, Optional.of(TestNetwork.of(managers + workers))),
+                workers, first, flags);
+    }
+
+    /// Starts managers on engines with these flags, and with the default heartbeat. Each daemon
+    /// always runs under the program that `wrapper` gives for its node.
+    public static TestCluster onEngines(int managers, String flags,
+            IntFunction<List<String>> wrapper) throws IOException {
+        TestCluster cluster = new TestCluster(managers, Optional.of(TestNetwork.of(managers)));
+        cluster.settings = "";
+        cluster.wrapper = wrapper;
+        return onEngines(cluster, 0, TestNetwork::connectSelf, flags);
+    }
+
+    private static TestCluster onEngines(TestCluster cluster, int workers, Preparation first,
+            String flags) throws IOException {
         try {
             first.prepare(cluster.net());
-            for (int i = 0; i < managers + workers; i++) {
+            for (int i = 0; i < cluster.managers + workers; i++) {
                 cluster.engines.add(TestEngine.start(cluster.net(), i, flags));
             }
         } catch (IOException | AssertionError | TestAbortedException failed) {
@@ -159,6 +177,7 @@ public final class TestCluster implements AutoCloseable {
     private void launch(int node, List<String> under) throws IOException {
         List<String> command = new ArrayList<>(
                 net.map(hosts -> hosts.on(node)).orElse(List.of()));
+        command.addAll(wrapper.apply(node));
         command.addAll(under);
         nodes.get(node).launch(command, "--hostname", "node" + (node + 1));
     }
