@@ -35,7 +35,7 @@ public final class EventLog implements AutoCloseable {
             new ArrayBlockingQueue<>(LINES_MAX), Thread.ofPlatform().daemon().name("log").factory(),
             (_, _) -> missed.increment());
 
-    /// When the write in progress began, in monotonic ms; NEVER if there is none. Set by the writer.
+    /// When the write in progress began, in monotonic ms; NEVER if there is none.
     private volatile long writingSince = Deadline.NEVER;
 
     /// A sentence is not logged again before `until`, in monotonic ms. `unsaid` is the number of

@@ -65,6 +65,10 @@ final class HangPlay {
     }
 
     private void run(boolean forMinutes) throws IOException {
+        if (!forMinutes) {
+            // The gate shares the one processor with other tests.
+            site.cluster.unhurried();
+        }
         createOther("other");
         List<String> before = termsAndSessions();
         hang.begin().run(site);

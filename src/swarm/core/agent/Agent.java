@@ -391,9 +391,8 @@ public final class Agent {
                 engine.onOwnAnswer(ended.call(), answer, now, out);
                 switch (answer) {
                     case EngineAnswer.Listed listed -> onListed(listed.containers(), out);
-                    case EngineAnswer.Ended gone -> engine.loss().ifPresent(
-                            loss -> machines.wakeAll().forEach(
-                                    machine -> machine.onEngineLost(loss, gone, now, wallClock)));
+                    case EngineAnswer.Ended gone -> engine.loss()
+                            .ifPresent(loss -> machines.onEngineLost(loss, gone, now, wallClock));
                     case EngineAnswer _ -> { }
                 }
             }
@@ -443,12 +442,7 @@ public final class Agent {
         }
         engine.checkSilence(now, out);
         engine.loss().ifPresent(_ -> hung.onEngineLost(now));
-        for (PendingCalls.Pending overdue : calls.advance(now)) {
-            if (overdue.caller() instanceof PendingCalls.Caller.OfTask(TaskId id)) {
-                machines.find(id).ifPresent(machine ->
-                        hung.onOverdue(machine.task(), overdue.call(), overdue.startedAt()));
-            }
-        }
+        calls.advance(now).forEach(machines::onOverdue);
     }
 
     /// Takes all steps that are possible now. Returns the engine calls to make.
@@ -493,15 +487,10 @@ public final class Agent {
         Optional<String> delay = next.flatMap(call -> call instanceof EngineCall.Create
                 ? unassigned.delay(machine, self) : failedPulls.delay(call, now));
         delay.ifPresent(machine::explainWait);
-        if (next.isEmpty() || delay.isPresent()) {
-            return;
-        }
-        PendingCalls.Lane lane = hung.lane(machine.task(), next.get());
-        if (calls.room(lane) && !mustWait(machine, next.get())) {
-            EngineCall call = versions.mark(routes.withPorts(machine.task(), next.get()));
-            PendingCalls.Caller caller = new PendingCalls.Caller.OfTask(machine.id());
-            machine.onCallStarted(calls.start(caller, call, lane, started), call);
-        }
+        next.filter(call -> delay.isEmpty() && machines.hasRoom(machine, call))
+                .filter(call -> !mustWait(machine, call))
+                .map(call -> routes.withPorts(machine.task(), call)).map(versions::mark)
+                .ifPresent(call -> machines.startCall(machine, call, started));
     }
 
     /// Returns whether the call would start a task before its networks work, or a second writer.

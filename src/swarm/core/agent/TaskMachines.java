@@ -2,6 +2,7 @@ package swarm.core.agent;
 
 import static swarm.runtime.Deadline.NEVER;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -13,8 +14,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import swarm.core.engine.Container;
 import swarm.core.agent.PendingCalls.Lane;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
 import swarm.core.model.Dependency;
 import swarm.core.model.Problem;
 import swarm.core.model.TaskId;
@@ -122,6 +125,30 @@ final class TaskMachines {
                 advance.accept(wake(tasks.first()).orElseThrow());
             }
         });
+    }
+
+    boolean hasRoom(TaskMachine machine, EngineCall call) {
+        return calls.room(hung.lane(machine.task(), call));
+    }
+
+    /// Adds a machine's call to the outputs `made`.
+    void startCall(TaskMachine machine, EngineCall call, List<AgentOutput> made) {
+        PendingCalls.Caller caller = new PendingCalls.Caller.OfTask(machine.id());
+        Lane lane = hung.lane(machine.task(), call);
+        machine.onCallStarted(calls.start(caller, call, lane, made), call);
+    }
+
+    /// Takes any call that has given up its place.
+    void onOverdue(PendingCalls.Pending overdue) {
+        if (overdue.caller() instanceof PendingCalls.Caller.OfTask(TaskId id)) {
+            hung.onOverdue(all.get(id).task(), overdue.call(), overdue.startedAt());
+        }
+    }
+
+    /// Tells each machine which containers have `ended` while the engine is lost.
+    void onEngineLost(EngineMonitor.Loss loss, EngineAnswer.Ended ended, long now,
+            Instant wallClock) {
+        wakeAll().forEach(machine -> machine.onEngineLost(loss, ended, now, wallClock));
     }
 
     private boolean hasEnded(TaskId id) {
