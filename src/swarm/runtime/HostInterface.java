@@ -13,7 +13,7 @@ import java.util.Optional;
 /// addresses and subnets are made from these values.
 public record HostInterface(String name, Kind kind, boolean up, int mtu, List<Address> addresses) {
     /// Each attribute is a system call by name, and an interface can be replaced between two.
-    private static final int READS_MAX = 5;
+    private static final int READS_MAX = 10;
 
     public enum Kind { LOOPBACK, BRIDGE, OTHER }
 

@@ -62,6 +62,7 @@ class Plugin(http.server.BaseHTTPRequestHandler):
 
 
 socketserver.TCPServer.request_queue_size = 1024
+socketserver.TCPServer.allow_reuse_address = True
 if kind == "plugin":
     os.makedirs("/run/docker/plugins", exist_ok=True)
     server = socketserver.ThreadingUnixStreamServer("/run/docker/plugins/lab.sock", Plugin)

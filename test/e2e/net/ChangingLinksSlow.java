@@ -11,17 +11,14 @@ import swarm.runtime.HostInterface;
 /// An engine adds, renames and removes links at any time, also while a daemon reads them.
 class ChangingLinksSlow {
     private static final String CHANGES = """
-            round() {
-                echo "link add swlink0 type veth peer name swlink1"
-                echo "address add 10.99.0.1/24 dev swlink0"
-                echo "address add 10.99.1.1/24 dev swlink1"
-                for flip in $(seq 20); do
-                    echo "link set swlink0 name swlink2"
-                    echo "link set swlink2 name swlink0"
-                done
-                echo "link delete swlink0"
-            }
-            for _ in $(seq 100); do round | ip -batch - || exit; done
+            each() { for n in 0 1 2 3 4 5 6 7 8 9; do echo "$1" | sed "s/N/$n/g"; done; }
+            add=$(each "link add swlinkN type veth peer name swpeerN"
+                each "address add 10.99.N.1/24 dev swlinkN")
+            rename=$(each "link set swlinkN name swotherN"; each "link set swotherN name swlinkN")
+            delete=$(each "link delete swlinkN")
+            for _ in $(seq 15); do
+                printf '%s\\n' "$add" "$rename" "$rename" "$rename" "$delete" | ip -batch - || exit
+            done
             """;
 
     @Test void linksThatChangeWhileTheyAreReadAreNoError() throws IOException {
