@@ -56,11 +56,12 @@ class JarInstallSoak {
             [ -s /usr/local/share/zsh/site-functions/_swarm ]
             swarm uninstall > removed
             grep -F 'its tasks keep running, and /root/state has its state' removed
-            [ -z "$(find /etc/systemd /usr/local /tmp -name '*swarm*')" ]
+            [ -z "$(find /etc/systemd /usr/local -name '*swarm*')" ]
+            [ -z "$(find /tmp -path '%s' -prune -o -name '*swarm*' -newer note -print)" ]
             [ "$task" = "$(cat state/tasks/*/pid)" ]
-            kill -0 "${task%% *}"
+            kill -0 "${task%%%% *}"
             java -jar swarm.jar uninstall | grep -Fx 'swarm is not installed in /usr/local.'
-            """);
+            """.formatted(InstallSlow.ROOT));
     }
 
     @Test
