@@ -28,7 +28,7 @@ public final class FieldWalk {
     static final Path TEST = TestPaths.dir();
     static final Map<String, String> LABELS = new TreeMap<>(Map.of("swarm.data", "shared",
             "swarm.data-wait", "forever", "swarm.devices", "/dev/null", "swarm.privileged", "true",
-            "swarm.publish-addr", "loopback", "swarm.shm-size", "1g"));
+            "swarm.publish-addr", "loopback", "swarm.resolve", "always", "swarm.shm-size", "1g"));
 
     /// The target of the move.
     public interface Daemon {

@@ -22,6 +22,7 @@ import swarm.core.model.HostSettings;
 import swarm.core.model.ImageReference;
 import swarm.core.model.IpAddress;
 import swarm.core.model.Mount;
+import swarm.core.model.NameResolution;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Privileges;
@@ -275,6 +276,9 @@ final class ServiceValidation {
         }
         if (label.equals(Storage.LABEL) && Storage.parse(value).isEmpty()) {
             return Optional.of("pinned, local, shared or none");
+        }
+        if (label.equals(NameResolution.LABEL) && !value.equals(NameResolution.ALWAYS)) {
+            return Optional.of("\"always\", or remove the label");
         }
         return HostSettings.expected(label, value);
     }

@@ -175,7 +175,8 @@ public sealed interface AgentMessage {
     }
 
     /// The virtual addresses that the services on a network have got and lost. `names` has the name
-    /// and the aliases of the service at each added address; one is added again if they change.
+    /// and the aliases at each added address whose service has them always resolve; an address is
+    /// added again if they change.
     record VirtualIpUpdate(String network, List<String> added, List<String> gone,
             @Since(11) SortedMap<String, List<String>> names) {
         /// An update without names.

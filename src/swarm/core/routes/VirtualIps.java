@@ -9,17 +9,18 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.NameResolution;
 import swarm.core.model.Network;
-import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Service;
+import swarm.core.model.ServiceSpec;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.VirtualIp;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.StoreEvent;
 
-/// The virtual addresses on each network, as committed. A service has its addresses and names also
-/// while it has no task, and nodes then refuse its clients.
+/// The virtual addresses on each network, as committed. A service has its addresses also while it
+/// has no task, and nodes then refuse its clients. It has its names then only by [NameResolution].
 ///
 /// A removed address is refused too, until a container or another service gets it. Otherwise a
 /// client that has missed its task's end would get no answer to its retransmissions. A new leader
@@ -28,7 +29,7 @@ final class VirtualIps {
     /// The most removed addresses of one network. Each costs the nodes a rule.
     private static final int REMOVED_MAX = 64;
 
-    /// By network id, the names at each address; none at a removed one. No network is empty.
+    /// By network id, each address with the names that always resolve to it. No network is empty.
     private final TreeMap<String, TreeMap<String, List<String>>> networks = new TreeMap<>();
 
     /// By network id, the removed addresses, oldest first.
@@ -45,7 +46,7 @@ final class VirtualIps {
             case StoreEvent.Created(Service service) -> add(service);
             case StoreEvent.Updated(Service before, Service service) -> {
                 if (!before.endpoint().virtualIps().equals(service.endpoint().virtualIps())
-                        || !attachments(before).equals(attachments(service))) {
+                        || !names(before).equals(names(service))) {
                     remove(before);
                     add(service);
                 }
@@ -71,8 +72,17 @@ final class VirtualIps {
         }
     }
 
-    private static List<NetworkAttachment> attachments(Service service) {
-        return service.spec().taskTemplate().networks();
+    private static List<List<String>> names(Service service) {
+        return service.endpoint().virtualIps().stream().map(ip -> names(service, ip.networkId()))
+                .toList();
+    }
+
+    /// Returns the names of a service that always resolve on a network.
+    private static List<String> names(Service service, String network) {
+        ServiceSpec spec = service.spec();
+        return NameResolution.isAlways(spec)
+                ? NetworkEndpoints.serviceNames(spec.name(), spec.taskTemplate(), network)
+                : List.of();
     }
 
     void add(Service service) {
@@ -80,8 +90,7 @@ final class VirtualIps {
             String network = ip.networkId();
             String address = service.virtualIp(network).orElseThrow();
             release(network, address);
-            put(network, address, Optional.of(NetworkEndpoints.serviceNames(service.spec().name(),
-                    service.spec().taskTemplate(), network)));
+            put(network, address, Optional.of(names(service, network)));
         }
     }
 

@@ -22,10 +22,12 @@ import swarm.core.routes.NetworkTable;
 /// address, and finds only the names on its own networks. If its own stack has a name, those of
 /// other stacks do not count.
 ///
-/// A service's name resolves as long as the service exists. While no task serves, its virtual
-/// address refuses clients. Such a service gives way to one that serves, and to a container.
+/// A service's name resolves while a task serves. If a client would get no address, it gets:
+/// 1. its own, if the name is that of its service. A member of a cluster finds itself that way,
+///    and must do so before it can be healthy;
+/// 2. the virtual address of a service with the label of [swarm.core.model.NameResolution].
 ///
-/// Departs: in Docker that name is unknown, so a proxy cannot start before its backends.
+/// Departs: Docker has neither (moby issue 35451).
 public final class Names {
     /// The engine's resolver forwards queries of other types, also for names that it has.
     private static final List<Integer> TYPES =
@@ -111,20 +113,22 @@ public final class Names {
     private List<String> addresses(String client, String name) {
         String own = container(client).map(Zone::stack).orElse(Zone.ANY_STACK);
         List<Zone> reached = zones(client);
-        Optional<List<String>> ofTasks = find(reached, own, name);
-        if (ofTasks.isPresent()) {
-            return ofTasks.get().isEmpty() ? virtualIps(reached, own, name) : ofTasks.get();
+        Optional<List<String>> inOwnStack = find(reached, own, name);
+        List<String> found =
+                inOwnStack.or(() -> find(reached, Zone.ANY_STACK, name)).orElse(List.of());
+        if (!found.isEmpty()) {
+            return found;
         }
-        List<String> withoutTasks = virtualIps(reached, own, name);
-        if (!withoutTasks.isEmpty()) {
-            return first(reached, zone -> zone.outsideStacks(name)).orElse(withoutTasks);
-        }
-        return find(reached, Zone.ANY_STACK, name).filter(found -> !found.isEmpty())
-                .orElseGet(() -> virtualIps(reached, Zone.ANY_STACK, name));
+        String widest = inOwnStack.isPresent() ? own : Zone.ANY_STACK;
+        return ownAddress(client, reached, name)
+                .or(() -> first(reached, zone -> zone.labelled(own, name)))
+                .or(() -> first(reached, zone -> zone.labelled(widest, name))).orElse(List.of());
     }
 
-    private static List<String> virtualIps(List<Zone> zones, String stack, String name) {
-        return first(zones, zone -> zone.virtualIps(stack, name)).orElse(List.of());
+    /// Returns the client's address if the name is that of its service.
+    private Optional<List<String>> ownAddress(String client, List<Zone> zones, String name) {
+        return container(client)
+                .flatMap(task -> first(zones, zone -> zone.ownAddress(task.task(), name)));
     }
 
     private static Optional<List<String>> first(List<Zone> zones,

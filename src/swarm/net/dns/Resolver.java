@@ -34,15 +34,18 @@ record Resolver(DnsMessage query, boolean stream) {
     private record Outcome(int place, Optional<byte[]> reply) { }
 
     /// Returns the reply for the client. Without a server the name does not exist: if the reply
-    /// were a failure, some clients would wait for seconds and ask again.
+    /// were a failure, some clients would wait for seconds and ask again. The same holds for a
+    /// short name if no server answers, because that is most likely a service that does not serve.
     byte[] forward(List<String> servers) throws InterruptedException {
         if (servers.isEmpty()) {
             return query.reply(DnsMessage.NAME_ERROR);
         }
+        int unanswered =
+                Zone.isShort(query.name()) ? DnsMessage.NAME_ERROR : DnsMessage.SERVER_FAILURE;
         List<Thread> asked = new ArrayList<>();
         try {
             return first(servers.stream().limit(SERVERS_MAX).toList(), asked)
-                    .orElseGet(() -> query.reply(DnsMessage.SERVER_FAILURE));
+                    .orElseGet(() -> query.reply(unanswered));
         } finally {
             // The interrupt of a virtual thread closes its socket.
             asked.forEach(Thread::interrupt);

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.Optional;
 import swarm.core.store.SharedMap;
 
-/// The virtual addresses on one network, by the names of their services, whether or not these have
-/// tasks. It is immutable.
+/// The virtual addresses on one network, by the names of those services whose names always resolve.
+/// It is immutable.
 ///
 /// @param services the name and the aliases at each address
 /// @param byName   the same entries in groups, by each name in lower case; no group is empty

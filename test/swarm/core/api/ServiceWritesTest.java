@@ -66,6 +66,17 @@ final class ServiceWritesTest {
         create("", waiting("shared", 1).replace("data-wait", "data"));
     }
 
+    @Test void resolveLabelHasOneValue() {
+        for (String wrong : List.of("", "true", "Always")) {
+            ApiResponse refused = swarm.ask("POST", "/services/create", "",
+                    waiting(wrong, 1).replace("data-wait", "resolve"));
+            assertEquals(400, refused.status(), wrong);
+            assertTrue(new String(refused.body(), StandardCharsets.UTF_8)
+                    .contains("swarm.resolve: use \\\"always\\\", or remove the label"));
+        }
+        create("", waiting("always", 1).replace("data-wait", "resolve"));
+    }
+
     @Test void invalidDataWaitOfAnEarlierReleaseMayStay() {
         Service service = create("", waiting("1s", 1));
         swarm.apply(new Change.Update(service.withSpec(

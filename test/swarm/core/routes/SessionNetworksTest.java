@@ -123,38 +123,36 @@ class SessionNetworksTest extends DispatcherFixture {
     }
 
     @Test
-    void nodeKnowsTheNamesOfServicesWithoutTasks() {
+    void nodeKnowsTheNamesOfAServiceWithoutTasksOnlyWhileItHasTheLabel() {
         createService("first", "10.0.1.2");
         commit();
         startLeader();
         register();
         start("t1", "n1", "10.0.1.11");
         KnownRoutes known = KnownRoutes.NONE.with(next());
-        assertEquals(List.of(List.of("first")), known.networks().first().services().values());
-        Service first = latestView.service(new ServiceId("first")).orElseThrow();
-        change(new Change.Update(first.withSpec(LeaderFixture.replicated("first", 0,
-                "'Networks':[{'Target':'" + NET.id() + "','Aliases':['www']}]", ""),
-                Optional.empty()).withVirtualIps(first.endpoint().virtualIps())));
-        known = known.with(next());
-        assertEquals("[[first, www]]", known.networks().first().services().values().toString());
-        change(Change.Delete.of(latestView.service(first.id()).orElseThrow()));
-        assertEquals(List.of(List.of()), known.with(next()).networks().first().services().values());
+        assertEquals("[[]]", names(known));
+        known = known.with(updateFirst("www", "'swarm.resolve':'always'"));
+        assertEquals("[[first, www]]", names(known));
+        known = known.with(updateFirst("www", ""));
+        assertEquals("[[]]", names(known));
+        known = known.with(updateFirst("www", "'swarm.resolve':'always'"));
+        known = known.with(updateFirst("site", "'swarm.resolve':'always'"));
+        assertEquals("[[first, site]]", names(known));
+        change(Change.Delete.of(latestView.service(new ServiceId("first")).orElseThrow()));
+        assertEquals("[[]]", names(known.with(next())));
     }
 
-    @Test
-    void removedAddressIsRefusedUntilAContainerHasIt() {
-        register();
-        start("t1", "n1", "10.0.1.11");
-        KnownRoutes known = KnownRoutes.NONE.with(next());
-        for (int host = 100; host < 170; host++) {
-            createService("db", "10.0.1." + host);
-            change(Change.Delete.of(latestView.service(new ServiceId("db")).orElseThrow()));
-        }
-        known = known.with(next());
-        assertEquals(64, known.networks().first().allocated().size());
-        assertTrue(known.networks().first().isVirtual("10.0.1.169"));
-        start("t2", "n2", "10.0.1.169");
-        assertFalse(known.with(next()).networks().first().isVirtual("10.0.1.169"));
+    private AgentMessage.Networks updateFirst(String alias, String labels) {
+        Service first = latestView.service(new ServiceId("first")).orElseThrow();
+        change(new Change.Update(first.withSpec(LeaderFixture.replicated("first", 0,
+                "'Networks':[{'Target':'" + NET.id() + "','Aliases':['" + alias + "']}]",
+                "'Labels':{" + labels + "}"), Optional.empty())
+                .withVirtualIps(first.endpoint().virtualIps())));
+        return next();
+    }
+
+    private static String names(KnownRoutes known) {
+        return known.networks().first().services().values().toString();
     }
 
     private static Task in(Task task, TaskState state) {

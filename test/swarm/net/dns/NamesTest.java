@@ -16,6 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import sim.TestObjects;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
@@ -144,7 +146,8 @@ final class NamesTest {
         }
     }
 
-    /// Returns the table with a service at a virtual address of `front`.
+    /// Returns the table with a service at a virtual address of `front`, whose names always
+    /// resolve.
     private static NetworkTable with(NetworkTable table, int address, String... serviceNames) {
         TreeMap<String, List<String>> named = new TreeMap<>();
         named.put("10.0.1." + address, List.of(serviceNames));
@@ -156,7 +159,7 @@ final class NamesTest {
         names = names.with(List.of(table), List.of());
     }
 
-    @Test void nameOfAServiceResolvesAsLongAsItExists() {
+    @Test void nameOfALabelledServiceResolvesAsLongAsItExists() {
         NetworkTable table = with(front, 3, "Db", "old");
         follow(table);
         for (String name : List.of("db", "OLD", "db.front")) {
@@ -170,14 +173,40 @@ final class NamesTest {
         assertEquals("[]", addresses(CLIENT, "db").toString());
     }
 
-    @Test void tasksThatDoNotServeShowTheVirtualAddressToANodeWithoutTheNames() {
-        follow(Tables.table(front.network(),
-                Tables.stopping(Tables.web(1, CLIENT, 1, "10.0.1.2"))));
-        assertEquals("[10.0.1.2]", addresses(CLIENT, "web").toString());
-        assertEquals("[]", addresses(CLIENT, "tasks.web").toString());
+    @Test void nameIsUnknownWhileNoTaskServes() {
+        follow(Tables.table(front.network(), task("a", "app", 11),
+                Tables.stopping(Tables.web(2, "10.0.1.12", 2, "10.0.1.2"))));
+        for (String name : List.of("web", "www", "web.front", "tasks.web")) {
+            assertEquals(Optional.empty(), reply(CLIENT, name, DnsMessage.A, UDP), name);
+        }
     }
 
-    @Test void serviceThatDoesNotServeGivesWayToOneThatDoesAndToAContainer() {
+    @ParameterizedTest @CsvSource({"10.0.1.2, 10.0.1.2", "'', 10.0.1.12"})
+    void taskFindsItselfUntilOneOfItsServiceServes(String virtualIp, String served) {
+        NetworkEndpoint peer = Tables.web(2, "10.0.1.12", 2, virtualIp);
+        NetworkTable table = Tables.table(front.network(), Tables.stopping(peer),
+                Tables.stopping(Tables.web(1, CLIENT, 1, virtualIp)));
+        follow(table);
+        for (String name : List.of("web", "WWW", "web.front")) {
+            assertEquals(List.of(CLIENT), List.copyOf(addresses(CLIENT, name)), name);
+            assertEquals("[10.0.1.12]", addresses("10.0.1.12", name).toString(), name);
+        }
+        assertEquals("[]", addresses(CLIENT, "tasks.web").toString());
+        follow(with(table, 2, "web"));
+        assertEquals(List.of(CLIENT), List.copyOf(addresses(CLIENT, "web")), "with the label too");
+        follow(table.with(List.of(peer), List.of()));
+        assertEquals(List.of(served), List.copyOf(addresses(CLIENT, "web")));
+    }
+
+    @Test void taskFindsItselfOnTheNetworkThatItNames() {
+        names = new Names(List.of(
+                Tables.table(front.network(), Tables.stopping(Tables.web(1, CLIENT, 1, ""))),
+                Tables.table(back.network(), Tables.stopping(Tables.web(1, "10.0.2.11", 1, "")))));
+        assertEquals("[10.0.2.11]", addresses(CLIENT, "web.back").toString());
+        assertEquals("[10.0.1.11]", addresses("10.0.2.11", "web.front").toString());
+    }
+
+    @Test void labelledServiceGivesWayToOneThatServesAndToAContainer() {
         follow(with(with(front, 2, "web", "www"), 3, "green", "www", "host2"));
         assertEquals("[10.0.1.2]", addresses(CLIENT, "www").toString());
         assertEquals("[10.0.1.12]", addresses(CLIENT, "host2").toString());
@@ -188,7 +217,7 @@ final class NamesTest {
         assertEquals("[10.0.2.2]", addresses(CLIENT, "web").toString(), "on another network");
     }
 
-    @Test void ownStackWithoutTasksGivesWayToAServiceOutsideAllStacks() {
+    @Test void labelledServiceOfTheOwnStackGivesWayToOneOutsideAllStacks() {
         follow(with(Tables.table(front.network(), task("a", "app", 11),
                 Tables.web(2, "10.0.1.12", 2, "10.0.1.2")), 3, "a_web", "web"));
         assertEquals("[10.0.1.2]", addresses(CLIENT, "web").toString());
@@ -208,14 +237,31 @@ final class NamesTest {
         }
     }
 
-    @Test void ownStackComesFirstWithoutTasksButHidesNoContainer() {
+    @Test void labelledServiceWithoutTasksGivesWayToAnotherStack() {
         NetworkTable table = Tables.table(front.network(), task("a", "web", 11),
-                task("b", "db", 14), task("c", "web", 15), Tables.web(2, "10.0.1.12", 2, ""));
-        follow(with(with(with(table, 3, "a_db", "db"), 4, "a_host2", "host2"), 5, "b_mq", "mq"));
-        assertEquals("[10.0.1.3]", addresses(CLIENT, "db").toString());
-        assertEquals("[10.0.1.14]", addresses("10.0.1.15", "db").toString());
+                task("b", "db", 14), Tables.web(2, "10.0.1.12", 2, ""));
+        follow(with(with(table, 3, "a_db", "db"), 4, "a_host2", "host2"));
+        assertEquals("[10.0.1.14]", addresses(CLIENT, "db").toString());
         assertEquals("[10.0.1.12]", addresses(CLIENT, "host2").toString());
-        assertEquals("[10.0.1.5]", addresses(CLIENT, "mq").toString());
+    }
+
+    @Test void ownStackComesFirstAmongLabelledServices() {
+        NetworkTable table = with(Tables.table(front.network(), task("a", "web", 11)), 4, "b_db",
+                "db");
+        follow(table);
+        assertEquals("[10.0.1.4]", addresses(CLIENT, "db").toString());
+        follow(with(table, 3, "a_db", "db"));
+        assertEquals("[10.0.1.3]", addresses(CLIENT, "db").toString());
+        follow(table.with(List.of(Tables.stopping(task("a", "db", 12))), List.of()));
+        assertEquals("[]", addresses(CLIENT, "db").toString(), "its own starts, without the label");
+    }
+
+    /// No query leaves the test, because the server's address is malformed.
+    @ParameterizedTest
+    @CsvSource({"db, 3", "tasks.db, 3", "tasks, 3", "db.example, 2", "tasks.db.example, 2"})
+    void shortNameDoesNotExistIfNoServerAnswers(String name, int code) throws InterruptedException {
+        DnsMessage query = DnsMessage.parse(query(name, DnsMessage.A)).orElseThrow();
+        assertEquals(code, new Resolver(query, true).forward(List.of("nowhere"))[3] & 15);
     }
 
     @Test void otherTypesOfRecordsAreLeftToTheUpstreamServers() {
