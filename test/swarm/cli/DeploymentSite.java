@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
@@ -85,6 +86,16 @@ final class DeploymentSite {
         report(leader.view.task(id).orElseThrow(), TaskState.FAILED, "task: non-zero exit (1)");
     }
 
+    /// Lets the engine of a host stop answering. Its containers go on.
+    void hangEngine(String host) {
+        Node node = leader.view.node(swarm.id(host)).orElseThrow();
+        Node.Description said = node.description();
+        Node.Engine engine = new Node.Engine(said.engine().engineVersion(), said.engine().labels(),
+                said.engine().plugins(), "the engine does not answer", List.of());
+        leader.write(new Change.Update(node.withDescription(new Node.Description(said.hostname(),
+                said.platform(), said.resources(), engine, said.tlsInfo()))));
+    }
+
     void pass(long ms) {
         world.pause(ms);
         catchUp();
@@ -118,7 +129,7 @@ final class DeploymentSite {
     }
 
     private void step(Task task) {
-        if (!task.occupiesNode() || leader.view.nodeOf(task).orElseThrow().down()) {
+        if (!task.occupiesNode() || !leader.view.nodeOf(task).orElseThrow().reports()) {
             return;
         }
         String image = task.spec().container().image().replace(":latest", "");

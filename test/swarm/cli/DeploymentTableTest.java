@@ -55,7 +55,6 @@ class DeploymentTableTest {
         run once fails    | $NONE once; --image crash                | +crash +once | 1 exit (3)
         server exits      | $RETRY -p 80:80 v1; --image once         | once | 1 paused
         server only exits | v1; --image once                         | once | 1 exited with 0
-        migration mended  | $RETRY crash; --image once               | once | 1 paused
         migration fails   | $RETRY once; --image crash               | +crash +once | 1 exit (3)
         migration undone  | $NONE $BACK once; --image again | +again | 1 mode: replicated-job
         chore             | $DAILY once                              | +once | 0

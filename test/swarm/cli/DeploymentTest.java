@@ -258,6 +258,14 @@ class DeploymentTest {
         assertShows(0, "service wait web", "web: completed");
     }
 
+    @Test void waitEndsAfterAServiceHasLeftANodeWhoseEngineHangs() {
+        start("--constraint node.hostname==a v1");
+        site.hangEngine("a");
+        site.update("--constraint-rm node.hostname==a --constraint-add node.hostname==b");
+        site.expect(0, "service wait --timeout 3m web");
+        assertEquals("v1 v1", site.images());
+    }
+
     @Test void migrationIsKnownByItsEarlierResultWhileTheHistoryHasIt() {
         start("--restart-condition on-failure once");
         site.update("--image again");
