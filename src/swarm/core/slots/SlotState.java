@@ -133,6 +133,12 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
         return current().flatMap(view::nodeOf).filter(Node::down).isPresent();
     }
 
+    /// Returns whether the slot has its turn in a start-first update of its current task.
+    public boolean startsBesideCurrent() {
+        return roles.isAt(UpdateProgress.Stage.TURN) && current().isPresent()
+                && SlotFacts.untimed(this).startsFirst();
+    }
+
     /// Returns whether the scheduler has found no node for the candidate.
     public boolean lacksNode() {
         return candidate().filter(task -> task.state().before(TaskState.ASSIGNED)

@@ -64,6 +64,41 @@ final class SlotAddressesTest {
         }
     }
 
+    @ParameterizedTest @ValueSource(booleans = {false, true})
+    void slotGetsAndKeepsOtherAddressesIfItsEngineHasGivenOneAway(boolean inUpdate) {
+        leader.configure(inUpdate ? 5 : 0, true);
+        failNextStart(inUpdate, "Address already in use");
+        List<String> second = addresses();
+        assertTrue(second.stream().noneMatch(first::contains), second.toString());
+        leader.update(DB, spec(1, "k", "", "a", "b"));
+        run(10_000);
+        assertEquals(second, addresses());
+        scaleAwayAndBack();
+        assertEquals(second, addresses());
+    }
+
+    @Test void slotKeepsItsAddressesIfAPortIsTaken() {
+        failNextStart(false, "listen tcp4 0.0.0.0:80: bind: address already in use");
+        assertEquals(first, addresses());
+    }
+
+    private void failNextStart(boolean inUpdate, String error) {
+        Task old = running();
+        if (inUpdate) {
+            leader.update(DB, spec(1, "j", "", "a", "b"));
+            leader.report(newest(), TaskState.READY);
+        }
+        leader.report(old, inUpdate ? TaskState.SHUTDOWN : TaskState.FAILED);
+        leader.report(newest(), TaskState.READY);
+        leader.pass(10_000);
+        Task next = newest();
+        assertTrue(next.mayStart());
+        assertEquals(first, addresses(next));
+        leader.write(new Change.Update(next.withStatus(next.status()
+                .withState(leader.wallClock(), TaskState.FAILED, "").withStartError(error))));
+        run(20_000);
+    }
+
     @Test void addressesAreReservedWhileTheHomeIsDrained() {
         leader.setStatus(home, Node.Availability.DRAIN);
         run(10_000);
