@@ -1,15 +1,19 @@
 package bench;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import run.TestPaths;
 
 /// A real program on three hosts, as the services of a stack. Each member of a cluster is a service
 /// with a volume and a constraint, because Docker keeps nothing else with its data. A proxy is on
-/// the first host, with a web server on each. `application.py` is the client of all.
+/// the first host, with a web server on each. PostgreSQL is alone on the last host, and an
+/// application on the first waits for it. `application.py` is the client of all.
 ///
 /// The containers take the programs from this machine. Docker's virtual addresses need IPVS, so its
 /// services have dnsrr, and its nginx looks the name up again each second.
@@ -18,7 +22,9 @@ enum Application {
     CLUSTER("Valkey Cluster", fetched("valkey-server"), "a", "b"),
     SENTINEL("Valkey Sentinel", fetched("valkey-server"), "db", "watch"),
     NGINX("nginx", Path.of("/usr/sbin/nginx")),
-    TRAEFIK("Traefik", fetched("traefik"));
+    TRAEFIK("Traefik", fetched("traefik")),
+    POSTGRES("PostgreSQL", postgres()),
+    MONGO("MongoDB", fetched("mongodb").resolveSibling("mongod"), "mongo");
 
     static final int HOSTS = 3;
 
@@ -45,18 +51,34 @@ enum Application {
                 System.getenv("HOME") + "/.cache"), "swarm", name, "bin", name);
     }
 
+    /// Debian has the server in a folder for its version.
+    private static Path postgres() {
+        File versions = new File("/usr/lib/postgresql");
+        String version = Stream.ofNullable(versions.list()).flatMap(Stream::of)
+                .max(Comparator.naturalOrder()).orElse("");
+        return versions.toPath().resolve(version, "bin", "postgres");
+    }
+
+    /// Returns whether the application promises to lose no write that it has acknowledged.
+    boolean keepsWrites() {
+        return this == ETCD || this == POSTGRES || this == MONGO;
+    }
+
     boolean isInstalled() {
         return Files.exists(program) && (this != TRAEFIK || NGINX.isInstalled());
     }
 
     /// Returns the arguments of the client with a command.
     String client(String command) {
-        return "/usr/bin/python3 /application.py " + name().toLowerCase(Locale.ROOT) + " "
-                + command;
+        String bin = this == MONGO ? program.getParent().toString() : "/usr/bin";
+        return bin + "/python3 /application.py " + name().toLowerCase(Locale.ROOT) + " " + command;
     }
 
     /// Returns the services to update in a host's turn. The web servers are one service.
     List<String> updatedWith(int host) {
+        if (this == POSTGRES) {
+            return host == HOSTS - 1 ? List.of("db") : List.of();
+        }
         if (members.isEmpty()) {
             return host == 0 ? List.of("web") : List.of();
         }
@@ -71,11 +93,15 @@ enum Application {
             for (String name : updatedWith(host)) {
                 // Valkey's members must find each other's own addresses.
                 file.append(service(name, member(name), name + ":/data",
-                        on(host) + (this == ETCD ? mode : "endpoint_mode: dnsrr"), ""));
+                        on(host) + (this == ETCD || this == MONGO ? mode : "endpoint_mode: dnsrr"),
+                        this == MONGO ? healthCheck("nc -w 1 127.0.0.1 27017 </dev/null") : ""));
                 volumes.add(name + ": {}");
             }
         }
-        if (members.isEmpty()) {
+        if (this == POSTGRES) {
+            file.append(database(mode)).append(migration());
+            volumes.add("db: {}");
+        } else if (members.isEmpty()) {
             file.append(web(setting, mode)).append(proxy(setting));
         }
         String mounts = TestPaths.dir().resolve("bench/application.py") + ":/application.py:ro, "
@@ -93,13 +119,42 @@ enum Application {
                     + "--initial-cluster etcd1=http://etcd1:2380,etcd2=http://etcd2:2380,"
                     + "etcd3=http://etcd3:2380").formatted(program, name);
         }
+        if (this == MONGO) {
+            return "exec " + program + " --replSet rs --bind_ip_all --dbpath /data --quiet "
+                    + "--wiredTigerCacheSizeGB 0.25 --oplogSize 64";
+        }
         String role = name.startsWith("watch") ? " --sentinel" : " --appendonly yes";
         return "touch /data/config; exec " + program + " /data/config " + VALKEY + role
                 + (this == CLUSTER ? " --cluster-enabled yes --cluster-node-timeout 5000" : "");
     }
 
+    /// It starts late, as after a crash, so that a wait that ends too early shows.
+    private String database(String mode) {
+        String script = ("echo postgres:x:999:999::/data:/bin/sh >> /etc/passwd; chown 999 /data; "
+                + "test -e /data/PG_VERSION || { %1$s/initdb -D /data -A trust -N && "
+                + "echo host all all all trust >> /data/pg_hba.conf; }; "
+                + "sleep 10; exec %1$s/postgres -D /data -h 0.0.0.0 -k /data")
+                .formatted("/usr/bin/setpriv --reuid 999 --regid 999 --clear-groups "
+                        + program.getParent());
+        return service("db", script, "db:/data", on(HOSTS - 1) + mode, "stop_signal: SIGINT, "
+                + healthCheck(program.resolveSibling("pg_isready") + " -h 127.0.0.1 -U postgres"));
+    }
+
+    /// Waits by a look-up, and listens only if its one attempt to migrate succeeds.
+    private String migration() {
+        return service("app", "until /usr/bin/getent hosts db; do sleep 1; done; "
+                + program.resolveSibling("psql") + " -h db -U postgres -c 'create table if not "
+                + "exists keys (k text)' && exec httpd -f; exec sleep 1d", "",
+                on(0) + "endpoint_mode: dnsrr", "init: true");
+    }
+
+    private static String healthCheck(String command) {
+        return "healthcheck: {test: '" + command + "', interval: 5s, start_period: 2m}";
+    }
+
     private String web(Setting setting, String mode) {
-        String labels = this == NGINX ? "" : ", labels: [traefik.enable=true, "
+        String labels = this == NGINX ? ", labels: [swarm.resolve=always]"
+                : ", labels: [traefik.enable=true, "
                 + "'traefik.http.routers.web.rule=PathPrefix(`/`)', "
                 + "traefik.http.services.web.loadbalancer.server.port=80, "
                 + "traefik.swarm.lbswarm=" + setting.isOurs() + "]";

@@ -11,11 +11,14 @@ import java.util.stream.Stream;
 
 /// The [ApplicationTour] on our swarm and then on Docker's, as one table.
 final class ApplicationBench {
+    /// The rows of swarm-performance(7).
+    private static final List<Application> MEASURED = List.of(Application.ETCD, Application.CLUSTER,
+            Application.SENTINEL, Application.NGINX, Application.TRAEFIK);
+
     private ApplicationBench() { }
 
     static String run(RunSize size) throws IOException {
-        List<Application> wanted =
-                size == RunSize.FULL ? List.of(Application.values()) : List.of(Application.NGINX);
+        List<Application> wanted = size == RunSize.FULL ? MEASURED : List.of(Application.NGINX);
         List<Event> events =
                 size == RunSize.FULL ? List.of(Event.values()) : List.of(Event.RESTART);
         List<Application> present = wanted.stream().filter(Application::isInstalled).toList();

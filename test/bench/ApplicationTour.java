@@ -33,7 +33,7 @@ final class ApplicationTour implements AutoCloseable {
 
     /// What a client has seen from an event's beginning until its application was whole again; for
     /// a power cut, from the return of the power. `harm` is empty unless it has stayed broken, or
-    /// etcd has lost a write.
+    /// has lost a write that it must keep.
     record Outcome(double gapSeconds, int failures, Optional<String> harm) { }
 
     private final StackHosts hosts;
@@ -138,7 +138,7 @@ final class ApplicationTour implements AutoCloseable {
         Optional<String> harm = Optional.empty();
         if (broken.remove(stack)) {
             harm = Optional.of("stays broken: " + stack.describe());
-        } else if (stack.application() == Application.ETCD) {
+        } else if (stack.application().keepsWrites()) {
             harm = Optional.of(stack.ask("lost").ok().text()).filter(count -> !count.equals("0"))
                     .map(count -> "has lost " + count + " acknowledged writes");
         }

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Real clusters and proxies return by themselves after each event of the [ApplicationTour], and
-/// etcd loses no acknowledged write.
+/// Real databases and proxies return by themselves after each event of the [ApplicationTour], and
+/// those that promise it lose no acknowledged write.
 class ApplicationsSoak {
     private static Map<Application, Map<Event, Outcome>> outcomes;
 

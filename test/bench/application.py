@@ -10,9 +10,11 @@ The commands but run fail until they have succeeded, and can be repeated.
 """
 import base64
 import binascii
+import functools
 import http.client
 import json
 import socket
+import struct
 import sys
 import threading
 import time
@@ -57,6 +59,31 @@ class Valkey:
         return line[1:]
 
 
+class Sql:
+    """A connection in PostgreSQL's protocol 3.0, without a password."""
+
+    def __init__(self, host, timeout=TIMEOUT_S):
+        with socket.create_connection((host, 5432), timeout) as connection:
+            self.stream = connection.makefile("rwb")
+        self.exchange(b"", struct.pack("!hh", 3, 0) + b"user\0postgres\0\0")
+
+    def __call__(self, query):
+        return self.exchange(b"Q", query.encode() + b"\0")
+
+    def exchange(self, kind, body):
+        """Sends a message. Returns the rows of the reply, which must have one column."""
+        self.stream.write(kind + struct.pack("!i", len(body) + 4) + body)
+        self.stream.flush()
+        rows = []
+        while kind != b"Z":
+            kind, length = struct.unpack("!ci", self.stream.read(5))
+            body = self.stream.read(length - 4)
+            expect(kind != b"E", body)
+            if kind == b"D":
+                rows.append(body[6:].decode())
+        return rows
+
+
 class Application:
     """The writer keeps its connections. After an error it begins anew, with the next member."""
 
@@ -74,6 +101,11 @@ class Application:
 
     def lead(self):
         pass
+
+    def lost(self):
+        with open(LOG) as log:
+            acknowledged = {line.split()[2] for line in log if " ok " in line and line[-1] == "\n"}
+        print(len(acknowledged - self.keys()))
 
 
 class Etcd(Application):
@@ -100,12 +132,10 @@ class Etcd(Application):
         self.call(self.dial(leader), "maintenance/transfer-leadership",
                   targetID=states["3"]["header"]["member_id"])
 
-    def lost(self):
-        with open(LOG) as log:
-            acknowledged = {line.split()[2] for line in log if " ok " in line and line[-1] == "\n"}
+    def keys(self):
         found = self.call(self.dial("1", 30), "kv/range", key=self.encoded("k"),
                           range_end=self.encoded("l"), keys_only=True)["kvs"]
-        print(len(acknowledged - {base64.b64decode(entry["key"]).decode() for entry in found}))
+        return {base64.b64decode(entry["key"]).decode() for entry in found}
 
 
 class Cluster(Application):
@@ -188,6 +218,54 @@ def promote(server, failover):
         raise OSError("a failover has begun")
 
 
+class Postgres(Application):
+    def write(self, key):
+        self.kept(0, lambda: Sql("db"))(f"insert into keys values ('{key}')")
+
+    def check(self):
+        Sql("db")("select k from keys limit 1")
+        socket.create_connection(("app", 80), TIMEOUT_S).close()
+
+    def keys(self):
+        return set(Sql("db", 30)("select k from keys"))
+
+
+@functools.cache
+def mongo(*members, timeout=TIMEOUT_S):
+    """Returns a client of the whole set, or of one member. It reconnects by itself."""
+    import pymongo
+    return pymongo.MongoClient(["mongo" + member for member in members], w="majority",
+                               directConnection=len(members) == 1, timeoutMS=timeout * 1000)
+
+
+class Mongo(Application):
+    """A replica set whose members find themselves and each other by their services' names."""
+
+    def states(self):
+        return [mongo(member).admin.command("replSetGetStatus")["myState"] for member in MEMBERS]
+
+    def write(self, key):
+        mongo(*MEMBERS).lab.keys.insert_one({"_id": key})
+
+    def check(self):
+        states = self.states()
+        expect(sorted(states) == [1, 2, 2], states)
+
+    def form(self):
+        admin = mongo("3", timeout=30).admin
+        if "setName" not in admin.command("hello"):
+            admin.command("replSetInitiate", {"_id": "rs", "members": [
+                {"_id": int(member), "host": "mongo" + member} for member in MEMBERS]})
+
+    def lead(self):
+        if self.states()[-1] != 1:
+            mongo("3").admin.command("replSetStepUp")
+            raise OSError("an election has begun")
+
+    def keys(self):
+        return {entry["_id"] for entry in mongo(*MEMBERS, timeout=30).lab.keys.find()}
+
+
 class Proxy(Application):
     def dial(self):
         return http.client.HTTPConnection("proxy", 80, timeout=TIMEOUT_S)
@@ -229,7 +307,8 @@ def run(kind):
         time.sleep(0.2)
 
 
-KINDS = {"etcd": Etcd, "cluster": Cluster, "sentinel": Sentinel, "nginx": Proxy, "traefik": Proxy}
+KINDS = {"etcd": Etcd, "cluster": Cluster, "sentinel": Sentinel, "nginx": Proxy, "traefik": Proxy,
+         "postgres": Postgres, "mongo": Mongo}
 if sys.argv[2] == "run":
     run(KINDS[sys.argv[1]])
 else:

@@ -3,8 +3,9 @@
 #
 #     needs.sh build    install the missing packages of the build
 #     needs.sh gate     install those of the gate, and unpack Debian 13's engine, client and buildx
-#     needs.sh soak     unpack these, the newest engine and client, Compose, Traefik, Valkey and a Debian 13,
-#                       and name the missing packages. Some of them start servers, so the user decides.
+#     needs.sh soak     unpack these, the newest engine and client, Compose, Traefik, Valkey, MongoDB
+#                       and a Debian 13, and name the missing packages. Some of them start servers,
+#                       so the user decides.
 #                       Always succeeds: the items that lack something fail.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -47,11 +48,11 @@ fetch() {
         || sh test/e2e/engine.sh fetch "$@"
 }
 
-# Fetches version $2 of the package $1 with the program $3, which Debian lacks.
+# Fetches version $2 of the package $1 with the program $3, which Debian lacks, and the package $4.
 fetch_conda() {
     to=${XDG_CACHE_HOME:-$HOME/.cache}/swarm/$1
     [ -x "$to/bin/$3" ] \
-        || micromamba create -q -y -p "$to" --override-channels -c conda-forge "$1=$2" \
+        || micromamba create -q -y -p "$to" --override-channels -c conda-forge "$1=$2" ${4:+"$4"} \
         || echo "some items will fail: install micromamba, or put $3 $2 at $to/bin/$3"
 }
 
@@ -68,6 +69,7 @@ soak)
     fetch sid docker-buildx
     fetch_conda traefik 3 traefik
     fetch_conda valkey-server 9 valkey-server
+    fetch_conda mongodb 8 mongod pymongo
     fetch_conda docker-cli 29 docker
     sh test/e2e/debian.sh fetch
     find_missing "$build $gate $soak"
