@@ -195,6 +195,18 @@ class ConnectionJudgeTest {
         assertEquals(KEEP, decide(byAddress()));
     }
 
+    @Test void clientsLeaveACrashedTaskWhoseSuccessorWaitsWithItsAddress() {
+        NetworkEndpoint next = Tables.web(9, "10.0.1.12", 2, VIRTUAL);
+        others = List.of(new NetworkEndpoint(next.task(), next.address(), next.node(), next.host(),
+                next.names(), next.serviceNames(), VIRTUAL, List.of(), false, false, false, false,
+                true));
+        serving = List.of(3);
+        withdrawn = List.of(2);
+        assertEquals(KEEP, decide(byAddress()));
+        withdrawn = List.of();
+        assertEquals(GONE, decide(byAddress()));
+    }
+
     @Test void localTaskIsGoneWhenNeitherTheEngineNorTheLeaderHasIt() {
         for (Translation entry : List.of(entry("240.0.16.2", 40_001, "172.17.0.2", 80, 0x53001002),
                 entry("10.77.0.1", 8_080, "172.17.0.2", 80, Translation.LOCAL),
