@@ -1,6 +1,7 @@
 """A client or server for the tests of published ports and networks; see e2e.net.TrafficLab.
 
     serve PORT               answers each datagram with its sender's address, at the same size
+    welcome PORT             sends "hello" on each connection, and keeps it open
     udp HOST PORT SIZE       sends a datagram and prints the answer
     echo HOST PORT SIZE      sends that many bytes to a server that returns them; prints "whole"
     stray HOST PORT          like echo, but sends a segment beyond the window in between
@@ -16,6 +17,9 @@
                              until the connection ends; a "sender" keeps sending, a "prober"
                              only has keepalives, and a "listener" does neither; a
                              "slow-listener" prints "data" for each read, and then "empty"
+    stay HOST PORT ROLE      prints a server's first line, and "ended" when the connection ends,
+                             and then connects again; it has no timeout; the roles are those of
+                             follow, and a "waiter" sends one request
     greet HOST PORT COUNT    prints the first line of that many connections, or "silence"
     stream HOST PORT         sends ten datagrams a second from one port, and prints the answers
     fill HOST COUNT          sends the first packet of that many connections, to ports from 1024 on
@@ -42,6 +46,15 @@ def serve(port):
     while True:
         data, client = server.recvfrom(65536)
         server.sendto(client[0].ljust(len(data)).encode(), client)
+
+
+def welcome(port):
+    server = socket.create_server(("", int(port)))
+    connections = []
+    while True:
+        with contextlib.suppress(ConnectionError):
+            connections.append(server.accept()[0])
+            connections[-1].send(b"hello\n")
 
 
 def udp(host, port, size):
@@ -167,6 +180,13 @@ def read_slowly(connection):
         time.sleep(0.3)
 
 
+def keep_alive(connection, idle, interval, count):
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, idle)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, interval)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPCNT, count)
+
+
 def follow(host, port, first, role):
     while True:
         with contextlib.suppress(OSError), socket.create_connection((host, int(port)), 2) as one:
@@ -178,9 +198,7 @@ def follow(host, port, first, role):
         read_slowly(connection)
         return
     if role == "prober":
-        connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-        for option, value in (socket.TCP_KEEPIDLE, 3), (socket.TCP_KEEPINTVL, 10):
-            connection.setsockopt(socket.IPPROTO_TCP, option, value)
+        keep_alive(connection, idle=3, interval=10, count=9)
     while True:
         if role == "sender":
             connection.send(b"?")
@@ -189,6 +207,24 @@ def follow(host, port, first, role):
             if not lines:
                 return
             print(lines.decode(), end="", flush=True)
+
+
+def stay(host, port, role):
+    while True:
+        greeting = b""
+        with contextlib.suppress(OSError), socket.create_connection((host, int(port))) as one:
+            if role == "waiter":
+                one.send(b"?")
+            if role == "prober":
+                keep_alive(one, idle=1, interval=1, count=99)
+            greeting = one.recv(64)
+            print(greeting.decode(), end="", flush=True)
+            while role == "sender" and not select.select([one], [], [], 0.3)[0]:
+                one.send(b"?")
+            one.recv(1)
+        if greeting:
+            print("ended", flush=True)
+        time.sleep(0.1)
 
 
 def greet(host, port, count):

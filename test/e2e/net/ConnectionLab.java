@@ -23,7 +23,7 @@ final class ConnectionLab implements AutoCloseable {
     final TrafficLab traffic;
     final TestCluster cluster;
     final List<KeptClient> clients = new ArrayList<>();
-    private final Way way;
+    final Way way;
 
     /// How the manager forwards published ports. For `DIRECT` the tunnels' port is closed.
     enum Way { TUNNEL, PROXY, DIRECT }
@@ -134,14 +134,19 @@ final class ConnectionLab implements AutoCloseable {
     }
 
     /// The worker's daemon dies and `db` is replaced, but its old task still answers. Then the
-    /// host is lost too.
+    /// host is lost too. Another service on the worker gets its successor only after that.
     void loseDaemonAndThenHost() throws IOException {
-        setAvailability(MANAGER, "active");
-        cluster.node(WORKER).kill();
-        awaitRunning("db", MANAGER);
-        assertConnected("while only the daemon is away");
-        cluster.net().unplug(WORKER);
-        awaitAnswers();
+        try (GreetedClients others = new GreetedClients(this, "")) {
+            setAvailability(MANAGER, "active");
+            cluster.node(WORKER).kill();
+            awaitRunning("db", MANAGER);
+            assertConnected("while only the daemon is away");
+            cluster.net().unplug(WORKER);
+            awaitAnswers();
+            others.assertConnected();
+            others.admit(MANAGER);
+            others.assertSuccessorGreets();
+        }
     }
 
     void stopClients() {

@@ -100,9 +100,9 @@ class ConnectionsSoak {
                     "-e", "sh", "-c", "while echo up; do sleep 0.3; done").ok();
             lab.awaitRunning("db", WORKER);
             String follow = "exec " + TrafficLab.PEER + "follow ";
-            lab.start("vip", lab.inApp(), follow + lab.virtualIp("db") + " 81 up sender");
+            lab.start("vip", lab.inApp(), follow + lab.virtualIp("db") + " 81 up listener");
             lab.start("port", lab.traffic.client,
-                    follow + lab.cluster.net().address(MANAGER) + " 8081 up sender");
+                    follow + lab.cluster.net().address(MANAGER) + " 8081 up listener");
             lab.awaitAnswers();
             lab.cluster.net().unplug(WORKER);
             lab.awaitWorker("down");

@@ -35,6 +35,35 @@ class ConntrackSlow {
             echo 3600 | tee /proc/sys/net/netfilter/nf_conntrack_udp_timeout \\
                 /proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent
             """;
+    /// Opens connections, and has their entries deleted by the command `%s`, except the one to port
+    /// 81. The dialled addresses then refuse. Prints the clients that were reset, the number of
+    /// SYNs that open connections have received, and the error for the next packet of a second hop.
+    private static final String CLIENTS = """
+            ip route add local 240.0.0.0/8 dev lo
+            iptables -t nat -A OUTPUT -p tcp --dport 80 -j CONNMARK --set-mark 7
+            iptables -t nat -A OUTPUT -p tcp -j DNAT --to-destination 127.0.0.9:80
+            /usr/bin/python3 -S - <<'END'
+            import os, select, socket
+            server = socket.create_server(("127.0.0.9", 80))
+            clients, tasks = {}, {}
+            for name in "listener", "half-closed", "answered", "kept", "second-hop":
+                host = "240.0.16.2" if name == "second-hop" else "127.0.0.3"
+                clients[name] = socket.create_connection((host, 81 if name == "kept" else 80))
+                tasks[name] = server.accept()[0]
+            clients["half-closed"].shutdown(socket.SHUT_WR)
+            tasks["answered"].shutdown(socket.SHUT_WR)
+            os.system("iptables -t nat -D OUTPUT 2; %s delete >/dev/null")
+            print([name for name, client in clients.items()
+                   if client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)])
+            names, counts = [line.split() for line in open("/proc/net/netstat")][:2]
+            print(counts[names.index("TCPSYNChallenge")])
+            last = clients["second-hop"]
+            last.send(b"?")
+            select.select([last], [], [], 60)
+            print(os.strerror(last.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)))
+            END""";
+    private static final String RESET = "Connection reset by peer";
+    private static final String WITHOUT = "setpriv --inh-caps -%1$s --bounding-set -%1$s ";
     private static final String COUNT = "cat /proc/sys/net/netfilter/nf_conntrack_count";
     private static final String MAIN = Lab.java() + " -XX:TieredStopAtLevel=1 -Xmx16m "
             + "--enable-native-access=ALL-UNNAMED -cp " + System.getProperty("java.class.path")
@@ -49,26 +78,25 @@ class ConntrackSlow {
             net.sh(0, "bash -c 'echo >/dev/udp/127.0.0.4/80'");
             assertEquals("" + (ENTRIES + 3), net.sh(0, COUNT));
             Translation kept = new Translation("tcp", 0x7f000003, 1_024, 0x7f0000c9, 80, 0);
-            assertEquals(new Conntrack.Entry(kept, 0).toString(), net.sh(0, MAIN + " delete"));
+            assertEquals(kept.toString(), net.sh(0, MAIN + " delete"));
             assertEquals("2", net.sh(0, COUNT));
         }
     }
 
-    @Test void connectionIsQuietUntilItsClientSendsInVain() throws IOException {
+    @Test void onlyClientsThatAwaitDataOnADeletedEntryArePrompted() throws IOException {
         try (TestNetwork net = TestNetwork.of(1)) {
-            net.sh(0, "iptables -t nat -A OUTPUT -d 127.0.0.3 -j DNAT --to-destination 127.0.0.9");
-            String script = """
-                    /usr/bin/python3 -S - <<'END'
-                    import os, socket
-                    server = socket.create_server(("", 80))
-                    client = socket.create_connection(("127.0.0.3", 80))
-                    os.system("iptables -A INPUT -j DROP; MAIN delete")
-                    client.send(b"?")
-                    os.system("MAIN delete")
-                    END""";
-            assertEquals(List.of("seconds", "0"), net.sh(0, script.replace("MAIN", MAIN)).lines()
-                    .map(entry -> entry.replaceAll(".*quietMs=|]", ""))
-                    .map(ms -> ms.replaceFirst("^[0-9]{1,2}000$", "seconds")).toList());
+            assertEquals(List.of("['listener', 'half-closed']", "2", RESET),
+                    net.sh(0, CLIENTS.formatted(MAIN)).lines().toList());
+        }
+    }
+
+    @Test void withoutARawSocketTheNextPacketGetsTheResetAndTheNodeSaysSo() throws IOException {
+        try (TestNetwork net = TestNetwork.of(1)) {
+            String main = WITHOUT.formatted("net_raw") + MAIN;
+            assertEquals(List.of("[]", "0", RESET),
+                    net.sh(0, CLIENTS.formatted(main)).lines().toList());
+            assertEquals("conntrack: cannot open a raw socket, so clients that only listen may "
+                    + "hang when their task's host is lost", net.sh(0, main + " clean"));
         }
     }
 
@@ -76,8 +104,7 @@ class ConntrackSlow {
         try (TestNetwork net = TestNetwork.of(1)) {
             assertEquals("conntrack: cannot end the connections to tasks that are gone, so their "
                     + "clients may hang: the kernel refuses access to conntrack with error 1",
-                    net.sh(0, "setpriv --inh-caps -net_admin --bounding-set -net_admin " + MAIN
-                            + " clean"));
+                    net.sh(0, WITHOUT.formatted("net_admin") + MAIN + " clean"));
         }
     }
 
@@ -86,7 +113,7 @@ class ConntrackSlow {
     public static void main(String[] args) throws IOException {
         if (args[0].equals("delete")) {
             Conntrack.deleteIf(entry -> {
-                boolean marked = entry.translation().mark() == 7;
+                boolean marked = entry.mark() == 7;
                 System.out.print(marked ? "" : entry + "\n");
                 return marked;
             });

@@ -2,7 +2,6 @@ package e2e.net;
 
 import static e2e.net.ConnectionLab.MANAGER;
 import static e2e.net.ConnectionLab.WORKER;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import e2e.Lab;
 import e2e.TestEngine;
@@ -35,33 +34,28 @@ class ServingTableSoak {
 
     private record Served(String name, int port, String flags) { }
 
-    /// What becomes of open connections. Those that are `UNHARMED` cannot receive data for now.
-    private enum Open { GO_ON, UNHARMED, ENDED }
+    /// What becomes of open connections.
+    private enum Open { STAY, END }
 
-    private record Row(String task, IoAction event, boolean serves, Open senders,
-            Open listeners) { }
+    private record Row(String task, IoAction event, boolean serves, Open connections) { }
 
     private ConnectionLab lab;
     /// The prefix that runs a program in the network of a container that is not a task.
     private List<String> inside;
     /// By service, its task on the worker.
     private final Map<Served, Json.Obj> tasks = new TreeMap<>((a, b) -> a.port - b.port);
-    /// The clients that send data or keepalives, and those that do not.
-    private final List<KeptClient> senders = new ArrayList<>();
-    private final List<KeptClient> listeners = new ArrayList<>();
 
     private List<Row> table() {
         return List.of(
-                new Row("runs", () -> { }, true, Open.GO_ON, Open.GO_ON),
-                new Row("its node is down; another serves", this::pullCable,
-                        false, Open.ENDED, Open.UNHARMED),
-                new Row("its node is back", this::plugIn, true, Open.GO_ON, Open.GO_ON),
+                new Row("runs", () -> connect("first"), true, Open.STAY),
+                new Row("its node is down; another serves", this::pullCable, false, Open.END),
+                new Row("its node is back", this::plugIn, true, Open.STAY),
                 new Row("its node is down; no other serves", this::loseOthersAndDaemon,
-                        true, Open.GO_ON, Open.GO_ON),
+                        true, Open.STAY),
                 new Row("the same, after its host was silent", this::interruptCable,
-                        true, Open.GO_ON, Open.GO_ON),
-                new Row("is told to stop", this::orderStop, false, Open.GO_ON, Open.GO_ON),
-                new Row("has ended", lab::killContainers, false, Open.ENDED, Open.ENDED));
+                        true, Open.STAY),
+                new Row("is told to stop", this::orderStop, false, Open.STAY),
+                new Row("has ended", lab::killContainers, false, Open.END));
     }
 
     @Test @Timeout(1_200)
@@ -69,17 +63,13 @@ class ServingTableSoak {
         try (ConnectionLab opened = new ConnectionLab(ConnectionLab.Way.TUNNEL)) {
             lab = opened;
             deploy();
-            connect("first", "sender", senders);
-            connect("first", "prober", senders);
-            connect("first", "listener", listeners);
             for (Row row : table()) {
                 System.out.println("a task: " + row.task());
                 row.event().run();
                 for (Served service : SERVICES) {
                     awaitNewClients(service, row.serves());
                 }
-                check(senders, row.senders());
-                check(listeners, row.listeners());
+                check(row.connections());
             }
         }
     }
@@ -117,8 +107,8 @@ class ServingTableSoak {
     private void plugIn() throws IOException {
         lab.cluster.net().plugIn(WORKER);
         lab.awaitWorker("ready");
-        senders.clear();
-        connect("second", "sender", senders);
+        lab.stopClients();
+        connect("second");
     }
 
     private void loseOthersAndDaemon() throws IOException {
@@ -198,26 +188,27 @@ class ServingTableSoak {
 
     // Open connections
 
-    private void connect(String round, String role, List<KeptClient> clients) throws IOException {
+    private void connect(String round) throws IOException {
         for (Served service : SERVICES) {
             for (Way way : ways(service)) {
-                clients.add(lab.start(String.join("-", round, role, service.name, way.name),
-                        way.from, "exec " + TrafficLab.PEER + "follow " + way.to + " "
-                                + tasks.get(service).str("ID") + " " + role));
+                for (String role : List.of("sender", "prober", "listener")) {
+                    lab.start(String.join("-", round, role, service.name, way.name), way.from,
+                            "exec " + TrafficLab.PEER + "follow " + way.to + " "
+                                    + tasks.get(service).str("ID") + " " + role);
+                }
             }
         }
-        KeptClient.awaitAnswers(clients, 1);
+        lab.awaitAnswers();
     }
 
-    private static void check(List<KeptClient> clients, Open expected) throws IOException {
-        if (expected == Open.GO_ON) {
-            KeptClient.awaitAnswers(clients, SURVIVED_LINES);
+    /// These clients do not connect again, so further lines come on their first connections.
+    private void check(Open expected) throws IOException {
+        if (expected == Open.STAY) {
+            KeptClient.awaitAnswers(lab.clients, SURVIVED_LINES);
+            return;
         }
-        for (KeptClient client : clients) {
-            if (expected == Open.ENDED) {
-                client.awaitEnd();
-            }
-            assertEquals(expected != Open.ENDED, client.process().isAlive(), "" + client.log());
+        for (KeptClient client : lab.clients) {
+            client.awaitEnd();
         }
     }
 }

@@ -1,5 +1,6 @@
 package swarm.core.routes;
 
+import swarm.core.model.Peer;
 import swarm.core.model.Subnet;
 
 /// The part of a conntrack entry that says where a connection was sent instead of its
@@ -17,6 +18,11 @@ public record Translation(String protocol, long destination, int port, long targ
     public static final int DIRECT = 0x53000002;
     /// The mark of a connection from outside the swarm to a task on this node.
     public static final int LOCAL = 0x53000003;
+
+    /// Whether the destination was chosen by the node or the proxy that the client has dialled.
+    public boolean isSecondHop() {
+        return Peer.PAIRS.hasHost(destinationAddress());
+    }
 
     boolean isUdp() {
         return protocol.equals("udp");
