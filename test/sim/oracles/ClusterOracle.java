@@ -217,6 +217,9 @@ public final class ClusterOracle {
                 reasons.add("host " + host.number + " has not joined");
             } else if (record.get().status().state() != Node.State.READY) {
                 reasons.add("host " + host.number + " is " + record.get().status());
+            } else if (!record.get().engineError().isEmpty()) {
+                reasons.add("host " + host.number + " has no engine: "
+                        + record.get().engineError());
             } else if (!record.get().manager().map(manager -> new MemberId(manager.raftId()))
                     .equals(host.raftId)) {
                 reasons.add("host " + host.number + " has raft id " + host.raftId
