@@ -60,6 +60,12 @@ record Replacement(Task task, SlotState slot, Optional<NodeId> required, List<Ta
         return SlotFacts.untimed(slot).isOutdatedCandidate(task);
     }
 
+    /// Returns the current task if it still counts on a node, in either order of an update.
+    Optional<Task> predecessor() {
+        return slot.current().filter(old -> old.wanted() && old.occupiesNode())
+                .filter(old -> slot.view().nodeOf(old).isPresent());
+    }
+
     boolean hasTurn() {
         return slot.roles().isAt(UpdateProgress.Stage.TURN);
     }

@@ -34,15 +34,21 @@ final class Replacements {
         this.nodes = nodes;
     }
 
+    /// An old task that runs beside the new one counts for resources and limits, but not for the
+    /// spread.
     Optional<Refusal> place(Replacement next, Batch batch) {
+        Optional<Task> overlapping =
+                next.predecessor().filter(old -> !next.replaced().contains(old));
         next.replaced().forEach(old -> nodeOf(old).remove(old));
+        overlapping.ifPresent(old -> nodeOf(old).countLeaving(old.serviceId(), 1));
         Optional<Refusal> refusal =
                 next.goesHome() ? placeAtHome(next, batch) : choose(next, batch);
         Optional<SlotRoles.Fit> fit = refusal.map(found -> fit(next, found));
+        overlapping.ifPresent(old -> nodeOf(old).countLeaving(old.serviceId(), -1));
         next.replaced().forEach(old -> nodeOf(old).add(old));
         placer.dropRanking();
         if (fit.isEmpty()) {
-            next.stopsFirst().ifPresent(this::countAsLeaving);
+            next.predecessor().ifPresent(this::countAsLeaving);
         } else if (fit.get() != next.slot().fit()) {
             next.slot().withFit(fit.get()).save().ifPresent(batch.changes::add);
         }
