@@ -161,14 +161,16 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
                         : Messages.WORKER)));
     }
 
+    /// Asks the engine first, because clients take their API version from this answer.
     private void ping(Exchange exchange) throws IOException {
+        Json.Obj abilities = gateway.abilities();
         Headers headers = common().with("Cache-Control", "no-cache, no-store, must-revalidate")
                 .with("Pragma", "no-cache").with("Content-Type", "text/plain; charset=utf-8")
                 .with("Swarm", lifecycle.member().map(node -> node.manager().isPresent()
                         ? "active/manager" : "active/worker")
                         .orElse(lifecycle.suspended()
                         .map(Lifecycle.Suspended::state).orElse("inactive")));
-        for (Map.Entry<String, Json> ability : gateway.abilities().members().entrySet()) {
+        for (Map.Entry<String, Json> ability : abilities.members().entrySet()) {
             headers = headers.without(ability.getKey())
                     .with(ability.getKey(), ability.getValue().asStr());
         }

@@ -43,14 +43,6 @@ final class CachedEngineReply {
         }
     }
 
-    /// Returns the engine's last reply without waiting. Sends a request if there is none yet.
-    Json.Obj last() {
-        if (last.isEmpty()) {
-            ask();
-        }
-        return last;
-    }
-
     private synchronized CompletableFuture<Json.Obj> ask() {
         if (asked.isDone()) {
             asked = CompletableFuture.supplyAsync(this::refresh, Thread::startVirtualThread);

@@ -126,8 +126,7 @@ public final class EngineGateway implements AutoCloseable {
     /// Returns the newest API version that both the engine and its clients support. Every answer
     /// has it, so this does not wait for an engine that hangs.
     String apiVersion() {
-        String said = version.last().str("ApiVersion");
-        return said.isEmpty() ? ApiRouter.MAX_VERSION : said;
+        return api.flatMap(DockerApi::lastVersion).orElse(ApiRouter.MAX_VERSION);
     }
 
     /// Returns the engine's `/version`; empty if it is unavailable.

@@ -29,6 +29,7 @@ public final class DockerApi {
     private static final Timeouts QUESTION = new Timeouts(2_000, 10_000, 10_000);
     /// For a query whose last response will do. Ends before a silent engine counts as lost.
     private static final Timeouts REFRESH = new Timeouts(2_000, 2_000, 10_000);
+    private static final String VERSION_HEADER = "Api-Version";
     private static final String MAJOR = "1.";
     private static final int NEWEST_MINOR = 47;
 
@@ -39,6 +40,9 @@ public final class DockerApi {
     /// The newest version that the engine supports, such as `1.41`. Empty until it is known, and
     /// for engines that report none: these use their own newest version. Set by any thread.
     private volatile String engineVersion = "";
+    /// The version in the latest response that had one; empty before that. It outlasts the engine.
+    /// Set by any thread.
+    private volatile Optional<String> lastVersion = Optional.empty();
     /// This engine's last description. Set by any thread.
     private volatile Optional<EngineResponse> info = Optional.empty();
 
@@ -52,10 +56,20 @@ public final class DockerApi {
         return endpoint;
     }
 
+    /// Returns the newest API version of the engine that has responded last, without a request.
+    public Optional<String> lastVersion() {
+        return lastVersion;
+    }
+
     /// Sends a request as it is and waits for the head of the response. Uses a new connection,
     /// because an engine that is stopping, or has lost its socket, still answers on old ones.
     public ClientResponse send(Timeouts patience, Request request, byte[] body) throws IOException {
-        return new HttpClient(endpoint, patience, 0).send(request, body);
+        ClientResponse call = new HttpClient(endpoint, patience, 0).send(request, body);
+        String version = call.response().headers().value(VERSION_HEADER);
+        if (!version.isEmpty()) {
+            lastVersion = Optional.of(version);
+        }
+        return call;
     }
 
     /// Sends a request on behalf of a client. A query that the engine refuses is repeated in the
@@ -172,7 +186,7 @@ public final class DockerApi {
         }
         String known = engineVersion;
         if (minor(known) < 0) {
-            known = get("/_ping").headers().value("Api-Version");
+            known = get("/_ping").headers().value(VERSION_HEADER);
             engineVersion = known;
             answered = true;
         }
