@@ -49,9 +49,9 @@ class PrivateTmpfsSlow {
         assertEquals(mountPoint, first.getParent());
         assertEquals(0, dir.toFile().list().length);
         assertEquals("tmpfs", Files.getFileStore(first).type());
-        TmpfsFiles.sweep(List.of(first), List.of());
+        files.sweep(List.of(first), List.of());
         assertTrue(Files.exists(second));
-        TmpfsFiles.sweep(List.of(second), List.of());
+        files.sweep(List.of(second), List.of());
         assertFalse(PrivateTmpfs.isMounted(mountPoint));
     }
 
@@ -79,7 +79,7 @@ class PrivateTmpfsSlow {
         assertTrue(files.avoidShared());
         assertEquals(mountPoint, old.toRealPath().getParent());
         assertEquals(MAPPED_ROOT + 7, Directories.owner(TmpfsFiles.at(old, KEY)));
-        TmpfsFiles.sweep(files.old(mapped), List.of());
+        files.sweep(files.old(mapped), List.of());
         assertEquals(List.of(foreign.toFile()), List.of(shared.toFile().listFiles()));
         assertFalse(Files.isSymbolicLink(foreign));
     }
