@@ -41,7 +41,7 @@ public record NetworkPrune(Filters filters) implements WriteOperation {
         List<Network> unused = latestView.networks().stream()
                 .filter(network -> NetworkApi.user(network, latestView).isEmpty() && selects(
                         network.spec().labels(), network.createdAt(), moment.wallClock()))
-                .filter(network -> Rollback.user(network, latestView, moment).isEmpty())
+                .filter(network -> !Rollback.mayNeed(network, latestView, moment))
                 .toList();
         return new WriteResult.Propose(unused.stream().<Change>map(Change.Delete::of).toList(),
                 report(unused.stream().map(Network::name).toList()));

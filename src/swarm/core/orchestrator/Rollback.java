@@ -2,7 +2,10 @@ package swarm.core.orchestrator;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.TreeMap;
+import swarm.core.model.Network;
 import swarm.core.model.Service;
+import swarm.core.model.Slot;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
@@ -11,8 +14,8 @@ import swarm.core.store.Moment;
 import swarm.core.store.View;
 
 /// The rule for every rollback, automatic or requested: the previous spec must still be able to
-/// run. Its secrets, configs and networks cannot be removed while an update has yet to succeed and
-/// has paused or would be rolled back, because the old tasks may be gone already.
+/// run. If an update has paused or would be rolled back, the old tasks may be gone already. So
+/// their secrets, configs and networks cannot be removed before the new tasks run.
 ///
 /// Departs: Docker removes them and rolls back automatically in any case, and replaces running
 /// tasks by ones that cannot start.
@@ -28,22 +31,42 @@ public final class Rollback {
     }
 
     /// Returns the service that keeps a secret, config or network for a rollback, with the remedy.
+    /// An update in progress does not keep it while it only monitors: Terraform removes it then.
     public static Optional<String> user(StoredObject needed, View view, Moment moment) {
         return view.servicesThatMayReturnTo(needed).stream()
-                .filter(service -> !succeeded(service, view, moment)).findFirst()
+                .filter(service -> service.updatePaused() ? !succeeded(service, view, moment)
+                        : !newTasksRun(service, view)).findFirst()
                 .map(service -> "service " + service.spec().name() + ", which may be rolled back; "
                         + "wait until its new tasks run, or update it again");
     }
 
-    /// Returns whether all tasks are new and have run for the monitoring time. Clients wait for
-    /// this, and it can be earlier than the end of the update. For a task that began under another
-    /// leader the time is not known, so the update has to end or pause.
+    /// Returns whether a rollback may still need a network. A prune leaves it, because nobody has
+    /// chosen to give up the way back.
+    public static boolean mayNeed(Network network, View view, Moment moment) {
+        return view.servicesThatMayReturnTo(network).stream()
+                .anyMatch(service -> !succeeded(service, view, moment));
+    }
+
+    /// Returns whether each slot runs a new task. With start-first the old one may run too.
+    private static boolean newTasksRun(Service service, View view) {
+        TreeMap<Slot, Boolean> slots = new TreeMap<>();
+        view.tasksOf(service.id()).stream().filter(Task::wanted).forEach(task ->
+                slots.merge(Slot.of(task), isNewAndRuns(task, service, view), Boolean::logicalOr));
+        return !slots.containsValue(false);
+    }
+
+    private static boolean isNewAndRuns(Task task, Service service, View view) {
+        return task.state() == TaskState.RUNNING && !NewTask.isOutdated(task, service, view);
+    }
+
+    /// Returns whether all tasks are new and have run for the monitoring time. This can be earlier
+    /// than the end of the update. For a task that began under another leader the time is not
+    /// known, so the update has to end or pause.
     private static boolean succeeded(Service service, View view, Moment moment) {
         Instant since = moment.wallClock().minusNanos(service.updateConfig().monitorNs());
         return view.tasksOf(service.id()).stream().filter(Task::wanted)
-                .allMatch(task -> task.state() == TaskState.RUNNING
+                .allMatch(task -> isNewAndRuns(task, service, view)
                         && (task.version().index() > moment.electedAt()
-                                ? !task.updatedAt().isAfter(since) : service.updatePaused())
-                        && !NewTask.isOutdated(task, service, view));
+                                ? !task.updatedAt().isAfter(since) : service.updatePaused()));
     }
 }

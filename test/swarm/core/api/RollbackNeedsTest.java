@@ -11,6 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateStatus;
 import swarm.core.orchestrator.Rollback;
@@ -26,26 +27,47 @@ final class RollbackNeedsTest {
 
     private final TestSwarm swarm = new TestSwarm();
 
-    @Test void areKeptUntilTheNewTasksHaveRunForTheMonitoringTime() {
+    /// Terraform removes the old config as soon as it sees the new tasks run.
+    @Test void areKeptUntilEverySlotRunsANewTask() {
         update("rollback");
+        swarm.task("web", 2, "node1", TaskState.STARTING);
         assertRemovals(400);
         setStatus(UpdateStatus.State.UPDATING);
-        swarm.pass(Duration.ofSeconds(4));
         assertRemovals(400);
+        Task second = swarm.view().tasks().getLast();
+        swarm.apply(new Change.Update(
+                second.withStatus(second.status().reached(Instant.EPOCH, TaskState.RUNNING))));
+        assertRemovals(204);
+    }
+
+    @Test void areKeptFromAPruneForTheMonitoringTime() {
+        update("rollback");
+        setStatus(UpdateStatus.State.UPDATING);
+        swarm.pass(Duration.ofSeconds(4));
         swarm.ask("POST", "/networks/prune", "", "");
         assertEquals(200, swarm.ask("GET", "/networks/old", "", "").status());
+        swarm.pass(Duration.ofSeconds(1));
+        swarm.ask("POST", "/networks/prune", "", "");
+        assertEquals(404, swarm.ask("GET", "/networks/old", "", "").status());
+    }
+
+    /// A task that keeps failing runs for a moment each time.
+    @Test void areKeptForTheMonitoringTimeWhileAnUpdateIsPaused() {
+        update("pause");
+        setStatus(UpdateStatus.State.PAUSED);
+        swarm.pass(Duration.ofSeconds(4));
+        assertRemovals(400);
         swarm.pass(Duration.ofSeconds(1));
         assertRemovals(204);
     }
 
-    @Test void areKeptByANewLeaderWhoseClockIsAhead() {
+    @Test void areKeptFromAPruneByANewLeaderWhoseClockIsAhead() {
         update("rollback");
         setStatus(UpdateStatus.State.UPDATING);
         Instant ahead = swarm.service("web").updatedAt().plusSeconds(180);
-        assertTrue(Rollback.user(swarm.file("secret:old"), swarm.view(),
+        assertTrue(Rollback.mayNeed(swarm.view().networks().getFirst(), swarm.view(),
                 new Moment(0, ahead, new Random(1), swarm.view().index(),
-                        _ -> Reachability.UNKNOWN))
-                .isPresent());
+                        _ -> Reachability.UNKNOWN)));
     }
 
     @Test void areKeptWhileAnUpdateIsPausedWithTasksThatDoNotRun() {
