@@ -2,6 +2,7 @@ package swarm.cli.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import swarm.core.model.ImageReference;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
@@ -35,7 +36,7 @@ public record ResolvedImage(String digest, List<Json> platforms, String warning)
 
     private static ResolvedImage of(CommandContext context, String image, String query)
             throws CommandException {
-        if (image.matches("|.*@.*|(sha256:)?[0-9a-f]{64}")
+        if (image.matches("|.*@.*") || ImageReference.isId(image)
                 || context.args.isSet("no-resolve-image")) {
             return NONE;
         }

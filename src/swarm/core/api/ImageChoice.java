@@ -69,7 +69,8 @@ public record ImageChoice(Service service, Json.Obj spec) {
     }
 
     public Intent intent() {
-        if (!ImageReference.hasDigest(recorded()) || !ImageReference.of(recorded()).hasTag()) {
+        boolean hasTag = ImageReference.of(recorded()).hasTag() && !ImageReference.isId(tag());
+        if (!ImageReference.hasDigest(recorded()) || !hasTag) {
             return Intent.OTHER;
         }
         if (wanted().equals(recorded())) {
@@ -118,7 +119,7 @@ public record ImageChoice(Service service, Json.Obj spec) {
     /// offer its build; otherwise "".
     public String absentBuildWarning(List<Node> nodes) {
         boolean asksForImage = isForced() || !wanted().equals(recorded());
-        if (!asksForImage || ImageReference.hasDigest(wanted())) {
+        if (!asksForImage || ImageReference.hasDigest(wanted()) || ImageReference.isId(wanted())) {
             return "";
         }
         List<String> absent = nodes.stream()

@@ -50,6 +50,11 @@ public record ImageReference(String name, String tag, String digest) {
         return of(text).name.equals(text) ? text + ":latest" : text;
     }
 
+    /// Returns whether a text is the whole id of an image, and so means one image without a digest.
+    public static boolean isId(String text) {
+        return ID.matcher(text.replaceFirst("^sha256:", "")).matches();
+    }
+
     public static boolean hasDigest(String text) {
         return !of(text).digest.isEmpty();
     }

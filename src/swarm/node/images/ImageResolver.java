@@ -46,10 +46,21 @@ public record ImageResolver(ImageOrigins origins, View view, NodeId self) {
     /// query `local=1` no registry is asked.
     public Optional<ApiResponse> digest(ApiRequest request, String image) {
         try {
-            return resolve(request, image);
+            return ImageReference.isId(image) ? Optional.of(refuseId(image))
+                    : resolve(request, image);
         } catch (IOException unknown) {
             return Optional.empty();
         }
+    }
+
+    /// An id gets no digest, as in Docker, so the client sends it as it was given. A build is held
+    /// nevertheless.
+    private ApiResponse refuseId(String id) throws IOException {
+        Optional<ImageOrigins.Own> own = origins.own(id);
+        if (own.isPresent() && origins.built(own.get())) {
+            origins.rememberBuild(own.get().id());
+        }
+        return ApiResponse.error(404, "no manifest found for full image ID");
     }
 
     private Optional<ApiResponse> resolve(ApiRequest request, String image) throws IOException {

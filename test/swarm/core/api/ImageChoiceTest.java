@@ -18,6 +18,7 @@ import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
+import swarm.core.scheduler.LeaderFixture;
 import swarm.json.Json;
 import swarm.json.JsonException;
 import swarm.json.RecordCodec;
@@ -121,6 +122,19 @@ class ImageChoiceTest {
                 new ImageChoice(service("a"), sent("deploy", "b")).decideEqualBuild(recorded);
         assertEquals(image, choice.spec().obj("TaskTemplate").obj("ContainerSpec").str("Image"));
         assertEquals(warns, !choice.warning().isEmpty());
+    }
+
+    /// Version 0.12.0 has recorded an id with itself as the digest.
+    @Test
+    void imageIdIsTakenAsItWasGiven() throws JsonException {
+        String id = "sha256:" + "a".repeat(64);
+        String spec = "'TaskTemplate':{'ContainerSpec':{'Image':'%s'}}";
+        Service service = service("a").withSpec(
+                LeaderFixture.spec("web", spec.formatted(id + "@" + id)), Optional.empty());
+        Json.Obj sent = Json.parse(("{" + spec.formatted(id) + "}").replace('\'', '"')
+                .getBytes(StandardCharsets.UTF_8)).asObj();
+        assertEquals(new ImageChoice.Choice(sent, ""),
+                new ImageChoice(service, sent).decide(Optional.empty()));
     }
 
     @Test
