@@ -2,6 +2,7 @@ package swarm.core.model;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /// How clients reach a service: the kind of name resolution and the published ports.
 public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
@@ -17,6 +18,18 @@ public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
     public List<PortConfig> bound() {
         return ports.stream().map(port -> port.onHost() ? port : new PortConfig("",
                 port.protocol(), port.targetPort(), 0, port.publishMode())).distinct().toList();
+    }
+
+    /// Returns whether a task needs the same for both specs. The number under which the whole swarm
+    /// publishes a port does not count, because the routes take it from the service.
+    public boolean bindsSameAs(EndpointSpec other) {
+        return mode.orElse(Mode.VIP) == other.mode.orElse(Mode.VIP)
+                && bindings().equals(other.bindings());
+    }
+
+    private TreeSet<String> bindings() {
+        return new TreeSet<>(ports.stream().map(port -> port.onHost()
+                ? port.publishedPort() + ":" + port.targetKey() : port.targetKey()).toList());
     }
 
     /// Returns the ports that are published only on the task's node.

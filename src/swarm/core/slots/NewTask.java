@@ -55,6 +55,8 @@ public final class NewTask {
     /// Returns whether the service would now create a different task. Registry credentials count
     /// only before the task is prepared or after it ended, and placement only if the task's node
     /// violates the constraints. (swarmkit orchestrator/task.go)
+    ///
+    /// Departs: Docker also replaces a task for another number of a port of mode ingress.
     public static boolean isOutdated(Task task, Service service, View view) {
         if (task.specVersion().equals(service.specVersion())) {
             return false;
@@ -68,7 +70,9 @@ public final class NewTask {
         if (view.nodeOf(task).filter(next.spec()::allows).isPresent()) {
             own = own.withPlacement(next.spec().placement());
         }
-        return !own.equals(next.spec()) || !task.endpoint().equals(next.endpoint())
+        boolean bindsSame = task.endpoint().orElse(EndpointSpec.DEFAULTS)
+                .bindsSameAs(service.spec().endpoint());
+        return !own.equals(next.spec()) || !bindsSame
                 || !task.jobIteration().equals(next.jobIteration());
     }
 
