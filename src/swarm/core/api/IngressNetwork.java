@@ -49,9 +49,17 @@ final class IngressNetwork {
         return text.startsWith(NAME) && NETWORK.id().startsWith(text);
     }
 
+    /// Returns the service for a list, from which Prometheus takes its targets. It has an address
+    /// only while a task runs, because the port does not work otherwise.
+    static Service listed(View view, Service service) {
+        boolean serves = service.onlyPublishes() && view.tasksOf(service.id()).stream()
+                .anyMatch(task -> task.state() == TaskState.RUNNING);
+        return serves ? shown(view, service) : service;
+    }
+
     /// Returns the service, with the address of a manager that is ready if it is on the network.
     static Service shown(View view, Service service) {
-        Stream<Node> managers = !has(view, service) ? Stream.empty()
+        Stream<Node> managers = !service.onlyPublishes() ? Stream.empty()
                 : view.managers().stream()
                         .filter(node -> node.status().state() == Node.State.READY);
         return managers.flatMap(node -> address(node).stream()).findFirst()
@@ -76,12 +84,6 @@ final class IngressNetwork {
                 .asObj();
         return json.with("Network", json.obj("Network")
                 .with("Spec", json.obj("Network").obj("Spec").with("Ingress", true)));
-    }
-
-    /// The port works only while a task runs.
-    private static boolean has(View view, Service service) {
-        return service.onlyPublishes() && view.tasksOf(service.id()).stream()
-                .anyMatch(task -> task.state() == TaskState.RUNNING);
     }
 
     /// Clients reject the whole answer if an address is malformed.

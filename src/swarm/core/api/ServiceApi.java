@@ -27,7 +27,7 @@ final class ServiceApi {
         boolean status = request.flag("status");
         return Filters.list(request, FILTERS, filters -> (view, _) -> ApiResponse.list(() ->
                 filters.candidates(view.serviceTable()).filter(service -> matches(filters, service))
-                .map(service -> IngressNetwork.shown(view, service))
+                .map(service -> IngressNetwork.listed(view, service))
                 .map(service -> status ? withStatus(service, view) : json(service, false))));
     }
 
@@ -109,6 +109,11 @@ final class ServiceApi {
         Json.Obj spec = !defaults ? json.obj("Spec")
                 : RecordCodec.toJson(SpecDefaults.inForce(service.spec()), JsonView.API).asObj();
         Json.Obj shown = json.with("Spec", shown(spec));
+        if (service.onlyPublishes()) {
+            // Docker always has this key for a published port, and clients read it without a test.
+            shown = shown.with("Endpoint",
+                    json.obj("Endpoint").with("VirtualIPs", new Json.Arr(List.of())));
+        }
         return service.previousSpec().isEmpty() ? shown
                 : shown.with("PreviousSpec", shown(json.obj("PreviousSpec")));
     }

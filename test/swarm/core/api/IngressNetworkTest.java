@@ -3,6 +3,7 @@ package swarm.core.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.TaskState;
@@ -42,6 +43,16 @@ class IngressNetworkTest {
         assertEquals(List.of(), list("/tasks").getLast().arr("NetworksAttachments"));
         assertEquals(network.str("Id"), list("/services").getFirst().obj("Endpoint")
                 .arr("VirtualIPs").getFirst().asObj().str("NetworkID"));
+    }
+
+    /// Salt inspects the service, and Prometheus would scrape an address in the list.
+    @Test
+    void serviceWithoutATaskHasVirtualIpsButIsNoTarget() throws JsonException {
+        create("web", "ingress");
+        assertEquals(Optional.of("[]"),
+                list("/services").getFirst().obj("Endpoint").find("VirtualIPs").map(Json::text));
+        assertEquals(1, Json.parse(swarm.ask("GET", "/services/web", "", "").body()).asObj()
+                .obj("Endpoint").arr("VirtualIPs").size());
     }
 
     /// Docker's client replaces the name by the id.
