@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import run.Recording;
 import swarm.cli.command.SpecPatch;
 import swarm.core.model.Problem;
@@ -238,6 +240,22 @@ class StatusTest extends StatusFixture {
         lose(3, "down", "heartbeat failure");
         script("", "");
         assertFalse(shown().contains("promote"), this::shown);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0, Use an odd number.", "2, 1, Use an odd number.",
+            "2, 2, Run `swarm node promote node4`.", "4, 3, Run `swarm node promote node6`."})
+    void evenManagersGetTheCommandThatPromotesAReadyWorker(int managers, int workers,
+            String remedy) {
+        have(managers, workers);
+        if (workers > 0) {
+            lose(managers + 1, "down", "heartbeat failure");
+        }
+        script("", "");
+        world.respondWith("GET /info", 200, Json.obj().with("Swarm", typed(Json.obj()
+                .with("NodeID", "n1").with("ControlAvailable", true),
+                Problem.Kind.EVEN_MANAGERS.of("Too few failures."))));
+        assertTrue(shown().contains("Too few failures. " + remedy), this::shown);
     }
 
     @Test

@@ -85,12 +85,11 @@ final class StatusProblems {
 
     private List<Finding> ofManagers(String self) {
         List<String> managers = nodes.keySet().stream().filter(this::isManager).toList();
-        List<String> workers = nodes.keySet().stream().filter(id -> !isManager(id))
-                .filter(id -> stateOf(id).equals("ready")).limit(PROMOTED).toList();
+        List<String> workers = readyWorkers(PROMOTED);
         if (managers.size() == 1 && workers.size() == PROMOTED) {
             return List.of(new Finding(Kind.ONLY_MANAGER.of(names(managers) + " is the only "
                     + "manager. If it fails, " + WITHOUT_QUORUM)
-                    .withRemedy("Run `swarm node promote " + arguments(workers) + "`."), self, ""));
+                    .withRemedy(promotion(workers)), self, ""));
         }
         List<String> lost = managers.stream().filter(id -> nodes.get(id).obj("ManagerStatus")
                 .str("Reachability").equals("unreachable")).toList();
@@ -101,6 +100,15 @@ final class StatusProblems {
                 : "If another one fails, " + WITHOUT_QUORUM);
         return lost.stream().map(id ->
                 new Finding(Kind.MANAGER_UNREACHABLE.about(hostname(id), cause), id, "")).toList();
+    }
+
+    private List<String> readyWorkers(int most) {
+        return nodes.keySet().stream().filter(id -> !isManager(id))
+                .filter(id -> stateOf(id).equals("ready")).limit(most).toList();
+    }
+
+    private String promotion(List<String> workers) {
+        return "Run `swarm node promote " + arguments(workers) + "`.";
     }
 
     /// Returns what the findings of one group have in common.
@@ -129,6 +137,9 @@ final class StatusProblems {
     private String remedy(Problem problem, List<String> ids) {
         if (problem.is(Kind.NODE_LEFT)) {
             return Kind.NODE_LEFT.about(arguments(ids), "").remedy();
+        }
+        if (problem.is(Kind.EVEN_MANAGERS) && !readyWorkers(1).isEmpty()) {
+            return promotion(readyWorkers(1));
         }
         boolean anyManager = ids.stream().anyMatch(this::isManager);
         String unlock = anyManager && state.locksManagers() ? UNLOCK : "";
