@@ -17,7 +17,8 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/// Checks the rules of src/STYLE.md in `src` and `test` of a tree, and returns the violations.
+/// Checks the rules of src/STYLE.md in `src`, `test` and `examples` of a tree, and returns the
+/// violations. An example counts as an edge of `src`, but its uses keep no code of `src` alive.
 ///
 /// The idea: some rules are checked on lines, some on the compiler's syntax trees and types, and
 /// some, such as unused code, on all trees together. Every numbered rule is checked here or in
@@ -63,7 +64,7 @@ public final class Tidy {
 
     private List<Path> files() throws IOException {
         List<Path> files = new ArrayList<>();
-        for (String top : List.of("src", "test")) {
+        for (String top : List.of("src", "test", "examples")) {
             if (Files.isDirectory(root.resolve(top))) {
                 try (Stream<Path> found = Files.walk(root.resolve(top))) {
                     files.addAll(found.filter(f -> f.toString().endsWith(".java"))
@@ -109,14 +110,16 @@ public final class Tidy {
             task.analyze();
             Trees trees = Trees.instance(task);
             WholeRules whole = new WholeRules(trees);
+            WholeRules examples = new WholeRules(trees);
             for (CompilationUnitTree unit : units) {
                 String place = place(Path.of(unit.getSourceFile().toUri()));
                 TreeRules.FileContext context = new TreeRules.FileContext(
                         place, source(place), edge(place), lines.get(place));
                 findings.addAll(new TreeRules(trees, unit, context).check());
-                whole.take(unit, place, source(place));
+                (example(place) ? examples : whole).take(unit, place, source(place));
             }
             findings.addAll(whole.findings());
+            findings.addAll(examples.findings());
         }
         diagnostics.getDiagnostics().stream().filter(d -> d.getKind() == Diagnostic.Kind.ERROR)
                 .forEach(d -> findings.add(new Finding(
@@ -126,12 +129,16 @@ public final class Tidy {
     }
 
     private boolean edge(String place) {
-        return source(place) && edges.edge(place.substring("src/".length(), place.length()
-                - ".java".length()).replace('/', '.'));
+        return example(place) || source(place) && edges.edge(place.substring("src/".length(),
+                place.length() - ".java".length()).replace('/', '.'));
     }
 
     private static boolean source(String place) {
-        return place.startsWith("src/");
+        return place.startsWith("src/") || example(place);
+    }
+
+    private static boolean example(String place) {
+        return place.startsWith("examples/");
     }
 
     private String place(Path file) {
