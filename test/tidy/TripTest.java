@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import run.TestPaths;
 
 /// The tables of calls in src/README.md match the code. Each
 /// line `a.B.c` → `d.E.f` names two existing methods, and the class of the first calls the second,
-/// directly or in a lambda.
+/// directly or in a lambda. The method `new` is a constructor.
 class TripTest {
     private static final Pattern LINE = Pattern.compile(
             "(?m)^\\| `([\\w.]+)\\.(\\w+)` → `([\\w.]+)\\.(\\w+)` \\|");
@@ -85,15 +86,18 @@ class TripTest {
     }
 
     private static void read(ClassModel model, ClassMethods into) {
-        model.methods().forEach(method -> into.methods.add(method.methodName().stringValue()));
+        model.methods().forEach(method -> into.methods.add(named(method.methodName())));
         model.superclass().ifPresent(parent -> into.parents.add(outer(parent.asInternalName())));
         model.interfaces().forEach(each -> into.parents.add(outer(each.asInternalName())));
         model.constantPool().forEach(entry -> {
             if (entry instanceof MemberRefEntry member) {
-                into.calls.add(outer(member.owner().asInternalName()) + "."
-                        + member.name().stringValue());
+                into.calls.add(outer(member.owner().asInternalName()) + "." + named(member.name()));
             }
         });
+    }
+
+    private static String named(Utf8Entry method) {
+        return method.stringValue().replace("<init>", "new");
     }
 
     /// Returns `node.SwarmNode` for swarm/node/SwarmNode and its nested classes.

@@ -122,8 +122,8 @@ class LessonsSoak {
     Stream<DynamicTest> commandsPrintWhatTheLessonShows() throws IOException {
         List<DynamicTest> lessons = new ArrayList<>();
         try (Stream<Path> files = Files.list(ROOT.resolve("examples/lessons"))) {
-            for (Path file : files.filter(any -> !any.endsWith(PlannerLessonSlow.FILE)).sorted()
-                    .toList()) {
+            for (Path file : files.filter(any -> !any.endsWith(PlannerLessonSlow.FILE)
+                    && !any.endsWith(MinimalSlow.FILE)).sorted().toList()) {
                 lessons.add(lesson(file.getFileName().toString(),
                         String.join("", Document.lesson(file))));
             }
