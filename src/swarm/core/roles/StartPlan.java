@@ -6,6 +6,10 @@ import swarm.core.model.Problem;
 /// What a daemon does with the membership in its state directory before it starts the node. A start
 /// never changes the node's key. `test/golden/roles/start.txt` has every case.
 ///
+/// A state directory records on which machine it was made, so that a copy is recognized
+/// ([DirectoryOrigin]). To *claim* it is to write that record again, for this host: from then on
+/// it counts as the original. A start that does not claim a copy reports a [#problem].
+///
 /// @param claimsFirst whether the directory is claimed before the address is chosen
 /// @param claimsLast  whether it is claimed after the address is saved: a user who gives an address
 ///                    has confirmed that this host is the node

@@ -16,7 +16,7 @@ import swarm.core.model.Task;
 /// the fewest tasks in total. With preferences the nodes are the leaves of a tree whose levels
 /// are labels. Each task goes to the branch with the fewest tasks of the service; tasks on nodes
 /// that accept no more count too. Each pick places a task or drops a node for good, so a series of
-/// picks always ends. (F66)
+/// picks always ends. (F66 in test/FAULTS.md)
 final class PlacementTree {
     private static final Comparator<Candidate> BEST_FIRST =
             Comparator.comparingInt(Candidate::faults)

@@ -16,14 +16,19 @@ import swarm.core.model.VolumeUse;
 import swarm.core.slots.SlotStorage;
 import swarm.core.store.View;
 
-/// The nodes for a task that does not return to a home of its own. Each of its volumes offers the
-/// copies that are not stale. A volume without one is new, and may be created anywhere.
+/// The nodes for a task that does not return to a *home*, the node where its slot has stored data.
+///
+/// A [Copy] is the volume of one name on one node. It is *stale* if the data is elsewhere. The
+/// *offer* of a volume is the list of its copies that are not stale and that this task may use. A
+/// volume without one is new, and may be created anywhere. A task is *pinned* if it waits for the
+/// node with its data. It *follows* a volume if it comes for what others write, as a reader or a
+/// job. A job *visits* if the data is another service's, as in a backup.
 ///
 /// - Without pinning, the task prefers a node with its offers. A writer is offered only the copies
 ///   that have no other writer.
-/// - A `pinned` task needs a node with all its offers. It must keep off the nodes that are `taken`
-///   by a writer of the same program, or by a container that is not a task. A job that visits
-///   the volume of a service needs only the offers.
+/// - A pinned task needs a node with all its offers. It must keep off the *taken* nodes: there the
+///   same program, or a container that is not a task, writes to the volume. A job that visits
+///   needs only the offers.
 ///
 /// Departs: Docker places a task without regard to volumes.
 public record VolumeChoice(Task task, Service service, List<List<Copy>> offers,

@@ -23,7 +23,8 @@ import java.util.Optional;
 /// performing it causes them.
 ///
 /// `LogReader` joins the segments.
-/// Source: TigerBeetle's and Alagappan's distinction of crash and corruption; F05.
+/// Source: TigerBeetle's and Alagappan's distinction of crash and corruption;
+/// F05 in test/FAULTS.md.
 record SegmentScan(Seal seal, String place, long number, byte[] bytes) {
     private static final int FIRST_RECORD_AT = FileHeader.BYTES;
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 /// `StateDir` and the node define the names and contents. Some files are keys, which may be locked;
 /// after an unlock they are read like any other file (`AutoLock`).
 ///
-/// Source: rename(2), fsync(2); F38.
+/// Source: rename(2), fsync(2); F38 in test/FAULTS.md.
 public final class StateFiles {
     private static final String ASIDE = ".tmp";
 

@@ -30,9 +30,9 @@ import swarm.runtime.Time;
 /// A manager's links to the other members of raft. Each link is one-way: a member dials every other
 /// member and sends its messages there, so two ends never wait for each other. The first frame has
 /// the ids of sender and receiver and the cluster's id: a message for the member that had this
-/// address before must not be taken by this one (F45). The frame also has the sender's address, so
-/// that a member which has not applied the sender's record yet can answer. That address counts
-/// even if the link is meant for another member, because both may have moved.
+/// address before must not be taken by this one (F45 in test/FAULTS.md). The frame also has the
+/// sender's address, so that a member which has not applied the sender's record yet can answer.
+/// That address counts even if the link is meant for another member, because both may have moved.
 ///
 /// The other end replies only with a byte at limited intervals, which acknowledges the messages, or
 /// with a sentence that refuses them. It refuses a second process that sends as the same member,
