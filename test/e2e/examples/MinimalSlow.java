@@ -129,7 +129,7 @@ class MinimalSlow {
         relay.start();
         try {
             assertEquals("committed\n", type("MINIMAL_MANAGERS=" + port.socket().getLocalPort()
-                    + ",$MINIMAL_MANAGERS minimal service create db 0 busybox:lab 2> /dev/null"));
+                    + ",$MINIMAL_MANAGERS minimal service create db 0 busybox:lab"));
         } finally {
             relay.stop(0);
         }
@@ -151,7 +151,7 @@ class MinimalSlow {
         assertEquals(503, post(leader, list));
         signal("STOP", List.of(leader));
         signal("CONT", followers);
-        assertEquals("committed\n", type("minimal service scale web 1 2> /dev/null"));
+        assertEquals("committed\n", type("minimal service scale web 1"));
         signal("CONT", List.of(leader));
         expect("minimal node ls", ALL_READY);
         expect("docker ps -a --filter label=minimal --format '{{.State}}'", "running\n");
