@@ -25,6 +25,18 @@ final class Command {
                 : run(commands, program, "-force", "-batch", "-");
     }
 
+    /// Has the kernel load a module, if it can. Asked for a link that does not exist, the kernel
+    /// loads the module of that name, which has at most 15 characters. It uses the host's files,
+    /// so unlike `modprobe` this works in a privileged container too.
+    ///
+    /// Most modules need no request: the first use loads those of tunnels, of the extensions of
+    /// iptables, and of netlink.
+    ///
+    /// Source: `dev_load` in Linux's net/core/dev_ioctl.c; moby's internal/modprobe does the same.
+    static void requestModule(String name) throws IOException {
+        run("", "ip", "link", "show", "dev", name);
+    }
+
     /// Runs a program with this text as its input, and waits for its end.
     ///
     /// @throws IOException if it cannot be started, or has to be killed because it hangs

@@ -1,5 +1,6 @@
 package swarm.net.kernel;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,9 @@ final class Ipv6Guard {
         if (!needed && !mayHaveRules) {
             return;
         }
+        if (problem.isPresent()) {
+            requestLegacyModule();
+        }
         if (pass.isCheck()) {
             firewall.forget();
         }
@@ -44,6 +48,15 @@ final class Ipv6Guard {
         problem = failures.stream().findFirst().filter(_ -> needed).map(failure -> failure
                 .withCause("the tunnel accepts any sender: " + failure.cause())
                 .withRemedy("Install ip6tables and its kernel modules there."));
+    }
+
+    /// The legacy ip6tables loads its module with `modprobe`, which fails in a container.
+    private static void requestLegacyModule() {
+        try {
+            Command.requestModule("ip6_tables");
+        } catch (IOException unavailable) {
+            // The rules then fail again, and that is reported.
+        }
     }
 
     Optional<Problem> problem() {

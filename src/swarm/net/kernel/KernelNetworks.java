@@ -242,8 +242,8 @@ final class KernelNetworks {
     }
 
     private static void prepareBridge(Network network) throws IOException {
-        if (!Netfilter.OF_HOST.filtersBridges() && Subprocess.find("modprobe").isPresent()) {
-            Command.run("", "modprobe", "br_netfilter");
+        if (!Netfilter.OF_HOST.filtersBridges()) {
+            Command.requestModule("br_netfilter");
         }
         // The bridge gets another hardware address, and containers may know the old one.
         if (Files.isWritable(Interfaces.setting(network.bridge(), "arp_notify"))) {

@@ -144,6 +144,15 @@ class OtherHostsSlow {
         assertTrue(problem.matches("the tunnel accepts any sender.*no such table.*"), problem);
     }
 
+    /// In a container, the legacy ip6tables fails until another program has its module loaded.
+    @Test void moduleOfIp6tablesIsRequestedAfterARefusal() throws IOException {
+        Path loaded = dir.resolve("loaded");
+        replace("ip", "[ \"$*\" != 'link show dev ip6_tables' ] || touch " + loaded
+                + "; exec ip \"$@\"");
+        replace("ip6tables-restore", "[ -e " + loaded + " ] && exec ip6tables-restore \"$@\"");
+        assertEquals(FINE, play("ip addr add fd00::1/64 dev eth0 nodad", "ipv6", "ipv6").getLast());
+    }
+
     /// Puts a script in the place of a program. Its PATH has the real one.
     private void replace(String program, String script) throws IOException {
         Path file = Files.writeString(dir.resolve(program),
