@@ -169,7 +169,10 @@ public final class SwarmNode implements AutoCloseable {
 
     /// Returns what this host should get before anything fails. It is no part of [#problems].
     public List<Problem> advice() {
-        return traffic.overlay.advice().stream().toList();
+        boolean isOnlyNode = manager().filter(part -> part.view().nodes().size() == 1).isPresent();
+        return Stream.concat(traffic.overlay.advice().stream(),
+                isOnlyNode ? self.ownAddress.adviceForOnlyNode().stream() : Stream.empty())
+                .toList();
     }
 
     /// Returns [#problems] and that of a manager without a leader. It leaves out the ordinary waits

@@ -138,6 +138,9 @@ final class Incidents {
                         "--listen-addr", "0.0.0.0");
             }, status(1, "address_lost", "engine", "node4 Down"),
                     offered("--force-new-cluster").then(Incidents::joinAtNewAddress)),
+            new Incident("foreign-address", Incidents::beginAtForeignAddress,
+                    status(4, "address_foreign", "", "only if a NAT forwards it"),
+                    Incidents::correctAddressAndReturn),
             new Incident("damaged-tasks", damage(4, "agent.json"),
                     error(4, "daemon", "saved tasks are damaged"),
                     shell(4, "rm $SWARM_DATA_DIR/agent.json").then(site -> site.cluster.start(3))),
@@ -325,6 +328,20 @@ final class Incidents {
             status(node, "no_manager", "", "").await(site);
             site.swarm(node, join).ok();
         }
+    }
+
+    /// node4 begins a swarm of its own, with the address from Docker's tutorial.
+    private static void beginAtForeignAddress(IncidentSite site) throws IOException {
+        site.swarm(4, "leave").ok();
+        site.swarm(1, "node rm --force node4").ok();
+        site.swarm(4, "init --advertise-addr 192.168.99.100").ok();
+    }
+
+    private static void correctAddressAndReturn(IncidentSite site) throws IOException {
+        site.runOffered(4, "--force-new-cluster");
+        status(4, "", "", "no problems").await(site);
+        site.swarm(4, "leave --force").ok();
+        site.cluster.join(3, site.cluster.token("worker")).ok();
     }
 
     /// The only manager loses its state directory, and is restored on the same host.

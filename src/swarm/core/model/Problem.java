@@ -19,6 +19,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
     public enum Kind {
         /// The host no longer has the address that its node advertises.
         ADDRESS_LOST,
+        /// The only node advertises an address that its host never had. Only its `/info` has this.
+        ADDRESS_FOREIGN,
         /// The swarm goes on in another epoch, or the node has met two epochs.
         SPLIT,
         /// The node's state directory was copied from a host with another name or address.
@@ -222,8 +224,8 @@ public record Problem(String kind, String subject, String cause, String remedy) 
         return Stream.of(Kind.OLD_CONTENT, Kind.DATA_STRAY, Kind.ONLY_MANAGER, Kind.EVEN_MANAGERS,
                 Kind.MISPLACED, Kind.FLAPPING, Kind.VOLUME_NOTICE, Kind.ENGINE_WARNING,
                 Kind.VOLUME_TARGET, Kind.FILES_SHARED, Kind.ROLLED_BACK, Kind.UNHEARD,
-                Kind.NO_NODE, Kind.DEMOTION, Kind.NOT_AT_BOOT, Kind.MISSING_PROGRAM)
-                .anyMatch(this::is);
+                Kind.NO_NODE, Kind.DEMOTION, Kind.NOT_AT_BOOT, Kind.MISSING_PROGRAM,
+                Kind.ADDRESS_FOREIGN).anyMatch(this::is);
     }
 
     /// Returns a copy with another subject.

@@ -19,6 +19,9 @@ import swarm.runtime.HostInterface;
 /// `wasOwn` can be lost, so the public address of a NAT never is. That fact has a file of its own,
 /// because the previous release must still be able to read `node.json`.
 public record OwnAddress(HostPort advertised, boolean wasOwn) {
+    private static final String FORCE =
+            "run `swarm init --force-new-cluster --advertise-addr %s`, which keeps all services";
+
     /// Reads the fact, and saves it if the host has the address now.
     public static OwnAddress open(NodeContext host, NodeState state) throws IOException {
         String line = state.addr() + "\n";
@@ -36,12 +39,17 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
         return new OwnAddress(AdvertiseAddress.parse(state.advertised()), own);
     }
 
-    /// Whether the host had the address, and no longer has it. Each request of a client asks, so
-    /// the interfaces are listed only if the address cannot be bound.
+    /// Whether the host had the address, and no longer has it.
     public boolean isLost() {
+        return wasOwn && isAbsent();
+    }
+
+    /// Each request of a client asks, so the interfaces are listed only if the address cannot be
+    /// bound.
+    private boolean isAbsent() {
         InetAddress address = InetAddress.ofLiteral(advertised.host());
         try {
-            return wasOwn && !canBind(address) && !HostInterface.anyHas(address);
+            return !canBind(address) && !HostInterface.anyHas(address);
         } catch (SocketException unreadable) {
             return false;
         }
@@ -68,11 +76,22 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
         return Optional.empty();
     }
 
+    /// Returns advice if the host never had the address. A mistyped address looks like that of a
+    /// NAT, until another node has joined through it.
+    public Optional<Problem> adviceForOnlyNode() {
+        if (wasOwn || !isAbsent()) {
+            return Optional.empty();
+        }
+        return Optional.of(Problem.Kind.ADDRESS_FOREIGN.of("this host does not have the address "
+                + advertised.host() + ", which it advertises").withRemedy(
+                "Other nodes can join only if a NAT forwards it to this host. Otherwise, "
+                + FORCE.formatted(suggestion(true)) + "."));
+    }
+
     /// Returns the problem of the only manager, if it has lost the address. `isOnlyNode` says that
     /// no other node has to reach it.
     public Optional<Problem> ofOnlyManager(boolean isOnlyNode) {
-        return problem("run `swarm init --force-new-cluster --advertise-addr %s`, which keeps all "
-                + "services", isOnlyNode);
+        return problem(FORCE, isOnlyNode);
     }
 
     /// The same for one of several managers, or for one whose daemon does not start.
@@ -95,7 +114,7 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
                         + " (see NEW ADDRESSES in `man swarm-guide`)."));
     }
 
-    /// Returns an address in place of the lost one, or a placeholder, with an unusual port.
+    /// Returns an address in place of the absent one, or a placeholder, with an unusual port.
     private String suggestion(boolean anyNetwork) {
         String port = advertised.port() == AdvertiseAddress.PORT ? "" : ":" + advertised.port();
         try {

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.DataPath;
+import swarm.core.model.HostPort;
+import swarm.core.model.Problem;
 import swarm.runtime.HostInterface;
 import swarm.runtime.HostInterface.Kind;
 
@@ -43,6 +45,17 @@ class AddressChoiceTest {
                 DataPathAddress.of(links, "192.0.2.1", false, true));
         assertEquals(new DataPath("203.0.113.1", true, outside, 1_420, true),
                 DataPathAddress.of(links, "203.0.113.1", true, true));
+    }
+
+    @Test
+    void onlyAnAddressThatTheHostNeverHadGetsAdvice() {
+        HostPort absent = new HostPort("203.0.113.99", 2_377);
+        Problem advice = new OwnAddress(absent, false).adviceForOnlyNode().orElseThrow();
+        assertTrue(advice.advice());
+        assertTrue(advice.text().matches(".*203.0.113.99.*NAT.*--advertise-addr.*"), advice::text);
+        assertEquals(Optional.empty(), new OwnAddress(absent, true).adviceForOnlyNode());
+        assertEquals(Optional.empty(),
+                new OwnAddress(new HostPort("127.0.0.2", 2_377), false).adviceForOnlyNode());
     }
 
     @Test
