@@ -16,12 +16,18 @@ FROM host
 COPY --from=build /swarm/swarm.jar /tmp/
 # Adds the command `swarm`, the manual, and the class caches with which it starts faster.
 RUN java -jar /tmp/swarm.jar install && rm /tmp/swarm.jar
+RUN for tool in vi ping wget ifconfig; do ln -s /usr/bin/busybox /usr/local/bin/$tool; done
 COPY examples/image.sh /usr/local/lib/
 COPY examples/stack.yml /root/
-COPY --chmod=755 examples/containers/entrypoint.sh /usr/local/bin/entrypoint
-COPY --chmod=755 examples/containers/form.sh /usr/local/bin/form-swarm
+COPY examples/containers/entrypoint.sh /usr/local/bin/entrypoint
+COPY examples/containers/form.sh /usr/local/bin/form-swarm
+# A checkout may lack the modes, and without buildx COPY cannot set them.
+RUN chmod 755 /usr/local/bin/entrypoint /usr/local/bin/form-swarm
 WORKDIR /root
 # With `container`, the engine loads no AppArmor profile into the kernel that it shares.
 ENV container=docker SWARM_HOST=unix:///run/docker.sock
-HEALTHCHECK --start-period=5m --start-interval=1s --interval=1h CMD test -e /run/booted
+# For stack.yml. No registry has this tag, so no node pulls it.
+ENV IMAGE=busybox:lab
+# Podman ignores a separate interval for the start.
+HEALTHCHECK --start-period=5m --interval=5s CMD test -e /run/booted
 ENTRYPOINT ["entrypoint"]

@@ -15,32 +15,37 @@ services:
     build: {context: ../.., dockerfile: examples/containers/Dockerfile}
     hostname: node1
     networks: {default: {ipv4_address: 192.0.2.11}}
-    ports: ["127.0.0.1:8081:8080"]
-    volumes: ["node1:/disk", "shared:/shared"]
+    ports:
+      - 127.0.0.1:8081:8080
+      # The usual ports of courses. Remove the line of one that the laptop already uses.
+      - 127.0.0.1:80:80
+      - 127.0.0.1:8000:8000
+      - 127.0.0.1:8080:8080
+    volumes: ["node1:/disk", "shared:/shared", ".:/laptop"]
   node2:
     <<: *node
     hostname: node2
     networks: {default: {ipv4_address: 192.0.2.12}}
     ports: ["127.0.0.1:8082:8080"]
-    volumes: ["node2:/disk", "shared:/shared"]
+    volumes: ["node2:/disk", "shared:/shared", ".:/laptop"]
   node3:
     <<: *node
     hostname: node3
     networks: {default: {ipv4_address: 192.0.2.13}}
     ports: ["127.0.0.1:8083:8080"]
-    volumes: ["node3:/disk", "shared:/shared"]
+    volumes: ["node3:/disk", "shared:/shared", ".:/laptop"]
   node4:
     <<: *node
     hostname: node4
     networks: {default: {ipv4_address: 192.0.2.14}}
     ports: ["127.0.0.1:8084:8080"]
-    volumes: ["node4:/disk", "shared:/shared"]
+    volumes: ["node4:/disk", "shared:/shared", ".:/laptop"]
   node5:
     <<: *node
     hostname: node5
     networks: {default: {ipv4_address: 192.0.2.15}}
     ports: ["127.0.0.1:8085:8080"]
-    volumes: ["node5:/disk", "shared:/shared"]
+    volumes: ["node5:/disk", "shared:/shared", ".:/laptop"]
 
 networks:
   default:

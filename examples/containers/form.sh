@@ -24,7 +24,8 @@ enter() {
     if [ -z "$id" ]; then
         token=$(on "$manager" swarm join-token --quiet "$2")
         printf '%s: ' "$1"
-        on "$1" swarm join --token "$token" "$manager:2377"
+        on "$1" swarm join --token "$token" "$manager:2377" \
+            || fail "$1 has not joined; run \`swarm status\` on $manager"
         return
     fi
     members=$(on "$manager" node ls --quiet)

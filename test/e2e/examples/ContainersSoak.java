@@ -13,18 +13,33 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import run.TestPaths;
 
-/// Plays "Nodes in containers" of examples/README.md with a real build and the real Compose: with
-/// this machine's control groups, and then with those of version 2.
+/// Plays "Nodes in containers" of examples/README.md with the real Compose: with the classic
+/// builder and this machine's control groups, and then with buildx and those of version 2.
 class ContainersSoak {
     private static final Pattern SESSION = Pattern.compile("(?s)```console\n(.*?)```");
     private static final Pattern TOKEN = Pattern.compile("SWMTKN-1-\\w+-\\w+");
     private static final String UP = "docker compose -f examples/containers/compose.yml up --wait";
+    private static final Pattern README_PORTS = Pattern.compile(" -p ((\\d+):80) nginx");
+    /// In the engine's log, for each pull that fails. Without the internet all do.
+    private static final String PULL = "/images/create";
+    private static final String SERVER = "mkdir /www; echo mine >/www/index.html; httpd -f -h /www";
+    private static final String OWN_STACK = """
+            cat >mine.yml <<END
+            services:
+              web:
+                image: busybox:lab
+                command: sh -c '%s'
+                init: true
+                ports: ["80:80", "8080:80", "9000:80"]
+            END
+            """.formatted(SERVER);
     private static final double IDLE_MIB_MAX = 1_536;
     private static final int NODES = 5;
     private static final int REPLICAS = 2;
@@ -37,32 +52,73 @@ class ContainersSoak {
     private Laptop laptop;
     private String page;
 
-    @Timeout(value = 25, unit = TimeUnit.MINUTES)
-    @Test void classPlaysThePageOnBothVersionsOfControlGroups() throws IOException {
+    @Timeout(value = 40, unit = TimeUnit.MINUTES)
+    @Test void classPlaysThePageWithBothBuildersAndVersionsOfControlGroups() throws IOException {
         page = read("examples/README.md");
         assertTrue(read("README.md").contains(UP));
         try (Laptop opened = new Laptop()) {
             laptop = opened;
-            laptop.run("cd ../.. && " + UP).ok();
+            build("Successfully built");
+            checkHealthInterval();
+            copyTheTutorialsAddress();
             play();
+            laptop.run("docker compose down --rmi all").ok();
+            laptop.installPlugin("docker-buildx");
             laptop.switchToVersion2();
             assertEquals("2", laptop.run("docker info -f {{.CgroupVersion}}").ok().text());
+            build("exporting to image");
+            handOutImage();
             play();
         }
+    }
+
+    /// Runs the first start. Only the expected builder prints these words.
+    private void build(String words) throws IOException {
+        CommandResult started = laptop.run("cd ../.. && " + UP).ok();
+        assertTrue((started.out() + started.err()).contains(words), started::toString);
+    }
+
+    /// Podman has no interval for the start, and repeats a check only after the plain one.
+    private void checkHealthInterval() throws IOException {
+        assertEquals("5s", laptop.run("docker image inspect -f {{.Config.Healthcheck.Interval}} "
+                + "swarm-class-node").ok().text());
+    }
+
+    /// The advice ends when a node has joined, here through a NAT of its own.
+    private void copyTheTutorialsAddress() throws IOException {
+        on(1, "docker swarm init --advertise-addr 192.168.99.100").ok();
+        assertTrue(on(1, "form-swarm").err().contains("run `swarm status` on node1"));
+        assertTrue(on(1, "swarm status --check").ok().out().contains("addr 192.0.2.11`"));
+        on(5, "iptables -t nat -A OUTPUT -d 192.168.99.100 -j DNAT --to 192.0.2.11").ok();
+        String token = on(1, "docker swarm join-token -q worker").ok().text();
+        on(5, "docker swarm join --token " + token + " 192.168.99.100").ok();
+        assertFalse(on(1, "swarm status").ok().out().contains("does not have the address"));
+        type("docker compose down -v");
+    }
+
+    /// Without its Dockerfile, the next start can only use the image that was loaded.
+    private void handOutImage() throws IOException {
+        type("docker save -o node.tar swarm-class-node");
+        laptop.run("docker compose down -v --rmi all; rm Dockerfile").ok();
+        type("docker load -i node.tar");
     }
 
     private void play() throws IOException {
         try {
             typeSessions();
             awaitWholeSwarm();
+            checkThatNoNodePulls();
             checkNode();
+            checkTools();
             shutDownNode();
             pullCable();
             endDaemons();
             type("docker compose down");
             type("docker compose up --wait");
             awaitWholeSwarm();
+            type("docker compose exec node1 docker stack rm demo");
             checkIdleMemory();
+            reachOwnServices();
         } catch (AssertionError failed) {
             System.out.println(laptop.run("docker compose logs --tail 30").out()
                     + on(2, "swarm status").out());
@@ -73,17 +129,14 @@ class ContainersSoak {
                 + "docker network ls -q -f type=custom").ok().text());
     }
 
-    /// Each command must succeed, and print what the page shows, if it shows anything.
+    /// Each command must succeed, and print what the page shows, if it shows anything. None is
+    /// repeated or delayed: the page must have the waits that a student needs.
     private void typeSessions() throws IOException {
         StringBuilder sessions = new StringBuilder();
         SESSION.matcher(page).results().forEach(block -> sessions.append(block.group(1)));
         String token = "";
         for (Step step : Step.shown(sessions.toString().replace("SWMTKN-1-…", "TOKEN"))) {
             String command = step.command().replace("TOKEN", token);
-            if (command.contains(" node ls") || command.startsWith("curl ")) {
-                Lab.await(step.toString(), () -> difference(step, laptop.run(command)).isEmpty());
-                continue;
-            }
             CommandResult result = laptop.run(command).ok();
             assertEquals("", step.printed().isEmpty() ? "" : difference(step, result));
             Matcher shown = TOKEN.matcher(result.out());
@@ -128,13 +181,53 @@ class ContainersSoak {
         }
     }
 
+    /// Online, a tag that a registry has would get that registry's digest, and so be pulled.
+    private void checkThatNoNodePulls() throws IOException {
+        String id = on(5, "docker image inspect -f {{.Id}} busybox:lab").ok().text();
+        assertEquals(List.of("busybox:lab@" + id, "busybox:lab@" + id), on(1, "docker service "
+                + "inspect -f {{.Spec.TaskTemplate.ContainerSpec.Image}} demo_web demo_client")
+                .ok().lines());
+        assertFalse(laptop.run("docker compose logs").ok().out().contains(PULL));
+        on(5, "docker pull 127.0.0.1:1/absent");
+        Lab.await("a pull is logged", () -> laptop.run("docker compose logs").out().contains(PULL));
+    }
+
+    private void checkTools() throws IOException {
+        on(1, "ping -c 1 node2").ok();
+        on(1, "wget -q -O - 127.0.0.1:8080").ok();
+        assertTrue(on(1, "ifconfig eth0").ok().out().contains("192.0.2.11"));
+        laptop.run("printf 'ihello\\033:wq\\n' | docker compose exec -T node3 vi /laptop/note; "
+                + "grep -x hello note; rm note").ok();
+        String choice = onPage("export DOCKER_HOST=unix:///shared/node5.sock");
+        assertEquals("node5", on(1, "sh -c '" + choice + "; docker info -f {{.Name}}'").text());
+    }
+
+    /// BusyBox stands in for the nginx of the README's first example.
+    private void reachOwnServices() throws IOException {
+        MatchResult ports = README_PORTS.matcher(read("README.md")).results().findFirst().get();
+        on(1, "docker service create -q --name web --replicas 2 --init -p " + ports.group(1)
+                + " busybox:lab sh -c '" + SERVER + "'").ok();
+        laptop.run(OWN_STACK).ok();
+        type("docker compose exec node1 docker stack deploy -c /laptop/mine.yml mine");
+        for (int port : List.of(80, 8080, Integer.parseInt(ports.group(2)))) {
+            awaitOwnService("curl -m 3 127.0.0.1:" + port);
+            assertFalse(laptop.answersNeighbour(port));
+        }
+        awaitOwnService(onPage("docker compose exec node1 curl 127.0.0.1:9000"));
+        awaitOwnService(onPage("curl 192.0.2.11:9000"));
+    }
+
+    private void awaitOwnService(String request) throws IOException {
+        Lab.await(request, () -> laptop.run(request).text().equals("mine"));
+    }
+
     private void shutDownNode() throws IOException {
         on(1, "sh -c 'echo farewell | docker secret create word -'").ok();
         on(1, SLOW_TO_END).ok();
         type("docker compose stop node3");
         awaitDown(3);
         on(1, "docker service rm slow").ok();
-        type("docker compose start node3");
+        type("docker compose up --wait node3");
         awaitWholeSwarm();
         assertEquals("farewell",
                 on(3, "docker run --rm -v last:/last busybox cat /last/word").ok().text());
@@ -157,7 +250,6 @@ class ContainersSoak {
     }
 
     private void checkIdleMemory() throws IOException {
-        on(1, "docker stack rm demo").ok();
         if (hasMemoryController()) {
             Lab.await("the idle nodes need at most 1.5 GiB", () -> usedMib() <= IDLE_MIB_MAX);
         }
@@ -183,8 +275,12 @@ class ContainersSoak {
 
     /// Runs a command that the page has.
     private void type(String command) throws IOException {
+        laptop.run(onPage(command)).ok();
+    }
+
+    private String onPage(String command) {
         assertTrue(page.contains("`" + command + "`"), command);
-        laptop.run(command).ok();
+        return command;
     }
 
     private CommandResult on(int node, String command) throws IOException {

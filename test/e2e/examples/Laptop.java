@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import run.TestPaths;
 
-/// A student's machine: an engine, Compose, and the image `debian:13`. It has one neighbour, and no
-/// way to the internet.
+/// A student's machine: an engine, Compose without buildx, a copy of the sources, and the image
+/// `debian:13`. It has one neighbour, and no way to the internet.
 ///
 /// The tree of `debian.sh` stands in for the image, because its cache of apt has the packages.
 final class Laptop implements AutoCloseable {
@@ -41,16 +41,21 @@ final class Laptop implements AutoCloseable {
         TestEngine.need(CommandResult.run("sh", SCRIPTS + "/debian.sh", "fetched").status() == 0,
                 "this needs `sh test/e2e/debian.sh fetch`");
         dir = TempDirectory.make("swc");
-        Path plugins = Files.createDirectory(dir.resolve("cli-plugins"));
-        for (String name : List.of("docker-compose", "docker-buildx")) {
-            Files.createSymbolicLink(plugins.resolve(name),
-                    TestEngine.fetched("sid", name).resolve(name));
-        }
+        // Like an archive from Windows, the copy has no executable files.
+        CommandResult.run("sh", "-ec", "mkdir \"$1\"; cd \"$0\"; "
+                + "cp -r --no-preserve=mode Makefile examples man src \"$1\"",
+                TestPaths.dir().getParent().toString(), dir + "/clone").ok();
+        installPlugin("docker-compose");
         net = TestNetwork.of(2);
         settings = Map.of("ENGINE_NETNS", net.name(0), "ENGINE_LIVE_RESTORE", "false",
                 "SWARM_TEST_DOCKERD", System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "trixie"));
         engine = TestEngine.start(settings);
         run(BASE_IMAGE).ok();
+    }
+
+    void installPlugin(String name) throws IOException {
+        Files.createSymbolicLink(Files.createDirectories(dir.resolve("cli-plugins")).resolve(name),
+                TestEngine.fetched("sid", name).resolve(name));
     }
 
     /// Runs a script in `examples/containers`.
@@ -59,7 +64,7 @@ final class Laptop implements AutoCloseable {
         Path err = dir.resolve("err");
         ProcessBuilder builder = new ProcessBuilder("nsenter", "--net=/run/netns/" + net.name(0),
                 "sh", "-ec", "exec </dev/null\n" + script)
-                .directory(TestPaths.dir().resolveSibling("examples/containers").toFile())
+                .directory(dir.resolve("clone/examples/containers").toFile())
                 .redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().putAll(Map.of("DOCKER_HOST", engine.host(), "DOCKER_CONFIG",
                 dir.toString(), "PATH",
