@@ -163,10 +163,10 @@ examples: build/tests.stamp $(CACHES)
 	@$(APART) $(RUN) e2e.examples.ReadmeSlow e2e.examples.LabSoak \
 		e2e.examples.ManualSoak e2e.examples.LessonsSoak
 
-#  KIND=vm        play the README on two emulated hosts with Debian's kernel; run it alone
+#  KIND=vm        play the README on two emulated hosts with Debian's kernel; run it alone; ONLY=container is its first step
 vm: build/tests.stamp
 	@sh test/e2e/vm.sh fetch
-	@$(APART) $(BRIEF) e2e.install.VmCampaign
+	@$(APART) $(BRIEF) e2e.install.VmCampaign '$(ONLY)'
 
 simulations: build/tests.stamp ## run the long tests that only compute: seeds, searches, costs of large sites
 	@$(SIMULATOR) run.Run long '$(COMPUTING)'

@@ -16,8 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import run.TestPaths;
 
-/// `make e2e KIND=vm`: the README, a loss of power, and the guide's recipe for WireGuard, on two
-/// emulated hosts with Debian's kernel (`vm.sh`). What the pages say of node3 is left out.
+/// `make e2e KIND=vm`: a node in a container, the README, a loss of power, and the guide's recipe
+/// for WireGuard, on two emulated hosts with Debian's kernel (`vm.sh`). What the pages say of node3
+/// is left out. `ONLY=container` ends after the first step, which needs one host.
 public final class VmCampaign {
     private static final Path ROOT = TestPaths.dir().getParent();
     private static final String SCRIPT = ROOT + "/test/e2e/vm.sh";
@@ -27,6 +28,20 @@ public final class VmCampaign {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final Duration POLL = Duration.ofSeconds(5);
     private static final String INIT = " init --dispatcher-heartbeat 30s ";
+
+    /// A privileged container with the host's programs, but without its modules. The host's engine
+    /// has loaded two that Docker 27.3 no longer loads at its start.
+    private static final String START_CONTAINER = """
+            tar -C / -c bin sbin lib lib64 etc | docker import - node
+            docker run -d --name node --privileged --cgroupns host -e container=docker -w /root \\
+                -v /root:/root:ro -v /usr:/usr:ro -v /var/lib --tmpfs /usr/lib/modules \\
+                --tmpfs /run:exec --tmpfs /tmp:exec node sh -c 'dockerd & swarm daemon'
+            rmmod br_netfilter nf_conntrack_netlink
+            """;
+    private static final String IN_CONTAINER = "docker exec node ";
+    private static final String BLOCKED = "/run/modprobe.d/blocked.conf";
+    private static final List<String> MODULES =
+            List.of("br_netfilter", "vxlan", "xt_connmark", "nf_conntrack_netlink");
 
     private final Path dir;
     private final ReadmeReader.Hosts hosts = (host, script) -> run(host + 1, script);
@@ -39,12 +54,18 @@ public final class VmCampaign {
     }
 
     public static void main(String[] args) throws IOException {
+        String only = String.join(" ", args);
+        assertTrue(only.isEmpty() || only.equals("container"), "ONLY can only be container");
         VmCampaign campaign = new VmCampaign(TempDirectory.make("swv"));
         try (TestNetwork net = TestNetwork.of(0)) {
             net.connectSelf();
-            campaign.playReadme();
-            campaign.losePowerAfterAWrite();
-            campaign.encryptWithWireGuard();
+            campaign.script("disk", TestPaths.jar(), ROOT + "/examples/stack.yml").ok();
+            campaign.loadModulesFromAContainer();
+            if (only.isEmpty()) {
+                campaign.playReadme();
+                campaign.losePowerAfterAWrite();
+                campaign.encryptWithWireGuard();
+            }
             assertEquals("", campaign.repairs.toString());
         } catch (AssertionError failed) {
             for (int node : NODES) {
@@ -58,9 +79,33 @@ public final class VmCampaign {
         }
     }
 
+    /// At first the kernel cannot load connmark, like that of WSL.
+    private void loadModulesFromAContainer() throws IOException {
+        boot(List.of(1));
+        run(1, "mkdir -p /run/modprobe.d; echo 'install xt_connmark false' >" + BLOCKED).ok();
+        run(1, START_CONTAINER).ok();
+        for (String module : MODULES) {
+            run(1, "test ! -e /sys/module/" + module).ok();
+        }
+        await(1, IN_CONTAINER + "docker import busybox.tar busybox");
+        await(1, IN_CONTAINER + "test -S /run/swarm.sock");
+        run(1, IN_CONTAINER + "swarm" + INIT + "--advertise-addr eth0").ok();
+        run(1, IN_CONTAINER + "swarm stack deploy -d -c stack.yml demo").ok();
+        await(1, IN_CONTAINER + "swarm status --format json | grep 'the extension connmark'");
+        run(1, "rm " + BLOCKED).ok();
+        await(1, IN_CONTAINER + "swarm service logs --raw demo_client | grep -xE '[0-9a-f]{12}'");
+        run(1, IN_CONTAINER + "swarm service scale -d demo_web=1").ok();
+        for (String module : MODULES) {
+            await(1, "test -e /sys/module/" + module);
+        }
+        await(1, IN_CONTAINER + "swarm status --check");
+        run(1, "docker rm --force --volumes node; sync").ok();
+        cutPower();
+        System.out.println(LocalTime.now().withNano(0) + " a container has loaded " + MODULES);
+    }
+
     private void playReadme() throws IOException {
-        script("disk", TestPaths.jar(), ROOT + "/examples/stack.yml").ok();
-        boot();
+        boot(NODES);
         // Both get the same image, as from a registry.
         run(1, "docker import busybox.tar busybox; docker save busybox | ssh node2 docker load")
                 .ok();
@@ -73,7 +118,7 @@ public final class VmCampaign {
     private void losePowerAfterAWrite() throws IOException {
         run(1, "swarm service scale -d demo_web=3").ok();
         cutPower();
-        boot();
+        boot(NODES);
         awaitStack(4, "after the loss of power, with the last write");
     }
 
@@ -102,7 +147,7 @@ public final class VmCampaign {
         awaitStack(3, "over WireGuard");
         onBoth("iptables -t mangle -vS CLEAR | grep -e '-c 0 0'");
         cutPower();
-        boot();
+        boot(NODES);
         awaitStack(3, "over WireGuard after a boot");
     }
 
@@ -117,11 +162,11 @@ public final class VmCampaign {
         System.out.println(LocalTime.now().withNano(0) + " every pair of tasks answers " + when);
     }
 
-    private void boot() throws IOException {
-        for (int node : NODES) {
+    private void boot(List<Integer> nodes) throws IOException {
+        for (int node : nodes) {
             script("start", "" + node, TestNetwork.BRIDGE).ok();
         }
-        for (int node : NODES) {
+        for (int node : nodes) {
             await(node, "systemctl is-active docker");
         }
     }
