@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import run.TestPaths;
 
 /// Plays "Nodes in containers" of examples/README.md with the real Compose: with the classic
-/// builder and this machine's control groups, and then with buildx and those of version 2.
+/// builder and this machine's control groups, and then with BuildKit and those of version 2.
 class ContainersSoak {
     private static final Pattern SESSION = Pattern.compile("(?s)```console\n(.*?)```");
     private static final Pattern TOKEN = Pattern.compile("SWMTKN-1-\\w+-\\w+");
@@ -58,24 +58,36 @@ class ContainersSoak {
         assertTrue(read("README.md").contains(UP));
         try (Laptop opened = new Laptop()) {
             laptop = opened;
-            build("Successfully built");
+            checkDownload(build("DOCKER_BUILDKIT=0", "Successfully built"));
             checkHealthInterval();
             copyTheTutorialsAddress();
             play();
             laptop.run("docker compose down --rmi all").ok();
-            laptop.installPlugin("docker-buildx");
             laptop.switchToVersion2();
             assertEquals("2", laptop.run("docker info -f {{.CgroupVersion}}").ok().text());
-            build("exporting to image");
+            build("DOCKER_BUILDKIT=1", "exporting to image");
             handOutImage();
             play();
         }
     }
 
-    /// Runs the first start. Only the expected builder prints these words.
-    private void build(String words) throws IOException {
-        CommandResult started = laptop.run("cd ../.. && " + UP).ok();
-        assertTrue((started.out() + started.err()).contains(words), started::toString);
+    /// Runs the first start, and returns its output. Only the builder that `setting` chooses prints
+    /// these words. Compose 5 takes the classic one by itself if buildx is missing.
+    private String build(String setting, String words) throws IOException {
+        String log = laptop.run("cd ../.. && " + setting + " " + UP + " 2>&1").ok().out();
+        assertTrue(log.contains(words), log);
+        return log;
+    }
+
+    /// Debian's packages change, so the page may be wrong by a tenth.
+    private void checkDownload(String log) {
+        double neededMb = sum("Need to get .*?([\\d.]+) MB of archives", log);
+        assertEquals(neededMb, sum("downloads about (\\d+) MB", page), neededMb / 10);
+    }
+
+    private static double sum(String pattern, String text) {
+        return Pattern.compile(pattern).matcher(text).results()
+                .mapToDouble(number -> Double.parseDouble(number.group(1))).sum();
     }
 
     /// Podman has no interval for the start, and repeats a check only after the plain one.

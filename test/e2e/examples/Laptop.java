@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import run.TestPaths;
 
-/// A student's machine: an engine, Compose without buildx, a copy of the sources, and the image
-/// `debian:13`. It has one neighbour, and no way to the internet.
+/// A student's machine: an engine, Compose, a copy of the sources, and the image `debian:13`. It
+/// has one neighbour, and no way to the internet.
 ///
 /// The tree of `debian.sh` stands in for the image, because its cache of apt has the packages.
 final class Laptop implements AutoCloseable {
@@ -45,17 +45,16 @@ final class Laptop implements AutoCloseable {
         CommandResult.run("sh", "-ec", "mkdir \"$1\"; cd \"$0\"; "
                 + "cp -r --no-preserve=mode Makefile examples man src \"$1\"",
                 TestPaths.dir().getParent().toString(), dir + "/clone").ok();
-        installPlugin("docker-compose");
+        Path plugins = Files.createDirectory(dir.resolve("cli-plugins"));
+        for (String name : List.of("docker-compose", "docker-buildx")) {
+            Files.createSymbolicLink(plugins.resolve(name),
+                    TestEngine.fetched("sid", name).resolve(name));
+        }
         net = TestNetwork.of(2);
         settings = Map.of("ENGINE_NETNS", net.name(0), "ENGINE_LIVE_RESTORE", "false",
                 "SWARM_TEST_DOCKERD", System.getenv().getOrDefault("SWARM_TEST_DOCKERD", "trixie"));
         engine = TestEngine.start(settings);
         run(BASE_IMAGE).ok();
-    }
-
-    void installPlugin(String name) throws IOException {
-        Files.createSymbolicLink(Files.createDirectories(dir.resolve("cli-plugins")).resolve(name),
-                TestEngine.fetched("sid", name).resolve(name));
     }
 
     /// Runs a script in `examples/containers`.
