@@ -1,18 +1,28 @@
 package swarm.net.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import swarm.core.model.Problem;
 
 /// What a kernel lacks. Modules and the limit of connections belong to the whole machine, so the
 /// tests use a copy of the kernel's files.
 class NetfilterTest {
+    /// The first lines of iptables 1.8.4 and of later ones, for the match and for the target.
+    private static final List<String> WITHOUT_CONNMARK = List.of(
+            "iptables v1.8.4 (legacy): Couldn't load match `connmark':No such file or directory",
+            "Warning: Extension connmark revision 0 not supported, missing kernel module?",
+            "Warning: Extension CONNMARK revision 0 not supported, missing kernel module?");
+
     private static String remedy(Path root, boolean hasNetworks) {
         return new Netfilter(root)
                 .problem(hasNetworks, List.of("swarm0"), List.of("eth0", "eth0.7")).remedy();
@@ -55,9 +65,27 @@ class NetfilterTest {
         assertTrue(remedy(root, false).contains("nf_conntrack_max=8192`"));
     }
 
-    @Test void refusalForAMissingModuleNamesThePackage() {
-        assertTrue(Netfilter.withRemedy("Warning: Extension comment revision 0 not supported, "
-                + "missing kernel module?").remedy().contains("kernel-modules-extra"));
-        assertEquals("line 3 failed", Netfilter.withRemedy("line 3 failed").text());
+    @Test void refusalForAMissingModuleNamesItAndThePackage(@TempDir Path root) {
+        Netfilter kernel = new Netfilter(root);
+        for (String refusal : WITHOUT_CONNMARK) {
+            Problem problem = kernel.explain("cannot write the firewall rules: " + refusal);
+            assertEquals("the kernel lacks the extension connmark of iptables", problem.cause());
+            assertTrue(problem.remedy().contains("kernel-modules-extra"), problem::text);
+        }
+        assertEquals("line 3 failed", kernel.explain("line 3 failed").text());
+    }
+
+    @Test void kernelOfWslIsToBeUpdatedForAnyMissingModule(@TempDir Path root) throws IOException {
+        Path release =
+                Files.createDirectories(root.resolve("proc/sys/kernel")).resolve("osrelease");
+        Netfilter kernel = new Netfilter(root);
+        Supplier<Stream<String>> remedies = () -> Stream.of(remedy(root, true),
+                kernel.explain(WITHOUT_CONNMARK.getFirst()).remedy(),
+                kernel.explain("Error: Unknown device type.").remedy());
+        Files.writeString(release, "6.12.48+deb13-amd64\n");
+        remedies.get().forEach(text -> assertFalse(text.contains("wsl"), text));
+        Files.writeString(release, "5.15.133.1-microsoft-standard-WSL2\n");
+        remedies.get().forEach(text -> assertTrue(
+                text.contains("`wsl --update`") && !text.contains("package"), text));
     }
 }
