@@ -44,11 +44,12 @@ public final class Subprocess {
         }
     }
 
-    /// Returns the file of a program; empty if it is not installed.
+    /// Returns the file of a program, given by name or absolute path; empty if it is not installed.
     public static Optional<Path> find(String program) {
         String path = Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin:/bin");
         return Stream.concat(Stream.of(path.split(":")), SYSTEM_DIRS.stream())
-                .map(dir -> Path.of(dir, program)).filter(Files::isExecutable).findFirst();
+                .map(dir -> Path.of(dir).resolve(program)).filter(Files::isExecutable)
+                .findFirst();
     }
 
     /// Returns the file of a program that must be installed.

@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Mount;
 import swarm.io.disk.Directories;
 import swarm.json.Json;
 import swarm.runtime.BlockingCalls;
+import swarm.runtime.Subprocess;
 
 /// The daemon's socket in containers. Many public stacks mount the engine's socket,
 /// `/var/run/docker.sock`, and expect the API of a swarm node there. Their tasks get the daemon's
@@ -26,6 +28,9 @@ import swarm.runtime.BlockingCalls;
 public final class SharedSocket {
     /// Longer than a call keeps its place in the agent's lane, so that other calls get their turn.
     private static final long SEARCH_MS = 10_000;
+    /// Prints a letter for each argument: `y` if it is a socket.
+    private static final String SOCKET_TEST =
+            "for path; do if [ -S \"$path\" ]; then printf y; else printf n; fi; done";
     private static final String NAME = "docker.sock";
     private static final List<String> STANDARD =
             List.of("/var/run/docker.sock", "/run/docker.sock");
@@ -64,11 +69,10 @@ public final class SharedSocket {
         Files.move(aside, directory(socket).resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// Returns whether a file of the host is the engine's socket or the daemon's, by any path.
-    private boolean isSocket(Path file) {
-        return STANDARD.contains(file.normalize().toString())
-                || Stream.concat(STANDARD.stream(), Stream.of(engine, socket.toString()))
-                        .anyMatch(known -> isSame(file, Path.of(known)));
+    /// Returns whether a socket of the host is the engine's or the daemon's, by any path.
+    private boolean isKnown(Path file) {
+        return Stream.concat(STANDARD.stream(), Stream.of(engine, socket.toString()))
+                .anyMatch(known -> isSame(file, Path.of(known)));
     }
 
     /// Returns whether an absolute path and another one name the same file; false if one is absent.
@@ -97,16 +101,37 @@ public final class SharedSocket {
         if (binds.isEmpty()) {
             return Optional.of(new Places(List.of(), List.of()));
         }
-        return searches.await(binds, SEARCH_MS, () -> new Places(
-                binds.stream().filter(bind -> isSocket(Path.of(bind.source())))
-                        .map(Mount::target).toList(),
-                binds.stream().filter(bind -> hasEngineSocket(Path.of(bind.source())))
-                        .map(bind -> Path.of(bind.target(), NAME).toString()).toList()));
+        return searches.await(binds, SEARCH_MS, () -> search(binds));
     }
 
-    private boolean hasEngineSocket(Path directory) {
-        Path file = directory.resolve(NAME);
-        return Files.exists(file) && isSocket(file) && !isSame(file, socket);
+    private Places search(List<Mount> binds) throws IOException {
+        List<Path> sockets = socketsAmong(binds.stream().map(bind -> Path.of(bind.source()))
+                .flatMap(source -> Stream.of(source, source.resolve(NAME))).toList());
+        Places found = new Places(new ArrayList<>(), new ArrayList<>());
+        for (Mount bind : binds) {
+            Path source = Path.of(bind.source());
+            Path inside = source.resolve(NAME);
+            if (STANDARD.contains(source.normalize().toString())
+                    || sockets.contains(source) && isKnown(source)) {
+                found.mounted().add(bind.target());
+            }
+            if (sockets.contains(inside) && isKnown(inside) && !isSame(inside, socket)) {
+                found.inDirectories().add(Path.of(bind.target(), NAME).toString());
+            }
+        }
+        return found;
+    }
+
+    /// Returns the paths that lead to sockets, however long that takes. Another process follows
+    /// them, because a thread that waits for a share may be unkillable. It would keep the daemon
+    /// from ending, with its lock and its ports.
+    private static List<Path> socketsAmong(List<Path> paths) throws IOException {
+        String[] arguments = Stream.concat(Stream.of("-c", SOCKET_TEST, "sh"),
+                paths.stream().map(Path::toString)).toArray(String[]::new);
+        String answers = Subprocess.run("", Long.MAX_VALUE, "/bin/sh", arguments)
+                .orFail("cannot read the sources of bind mounts");
+        return IntStream.range(0, paths.size()).filter(i -> answers.startsWith("y", i))
+                .mapToObj(paths::get).toList();
     }
 
     /// Returns the places that get the symbolic link. A read-only root cannot have one, and another
