@@ -276,10 +276,19 @@ class OldStateSlow {
                         .asObj(), "ID", "CreatedAt", "Spec");
                 // The address of a service that only publishes ports needs a manager that is ready.
                 Lab.await("the endpoint is as in " + object.text(), () ->
-                        client.read("/" + kind + "/" + id).ok().json().asObj().find("Endpoint")
-                                .equals(object.asObj().find("Endpoint")));
+                        hasEndpointOf(object.asObj(),
+                                client.read("/" + kind + "/" + id).ok().json().asObj()));
             }
         }
+    }
+
+    /// Earlier releases showed no address for a service that only publishes ports, and has no task.
+    private static boolean hasEndpointOf(Json.Obj before, Json.Obj now) {
+        Json.Obj recorded = before.obj("Endpoint");
+        boolean lackedAddress =
+                !recorded.arr("Ports").isEmpty() && recorded.arr("VirtualIPs").isEmpty();
+        return recorded.equals(
+                lackedAddress ? now.obj("Endpoint").without("VirtualIPs") : now.obj("Endpoint"));
     }
 
     private static void assertSame(Json.Obj before, Json.Obj now, String... members) {
