@@ -215,6 +215,7 @@ public final class Minimal {
         require(role == Role.MANAGER || ofNode && call.token().equals(workerToken),
                 "invalid token; a user needs the managers' one");
         if (!(call.command() instanceof ToRaft)) {
+            require(!call.id().isEmpty(), "a call needs an id");
             confirmLeadership();
         }
         return switch (call.command()) {
@@ -349,9 +350,9 @@ public final class Minimal {
             List<Task> toStart = tasks.stream().filter(task ->
                     task.state() == State.ASSIGNED && !found.containsKey(task.id())).toList();
             tasks.forEach(task -> found.remove(task.id()));
-            // One removal and one start at most, so that the next heartbeat is in time.
-            if (!found.isEmpty()) {
-                docker("DELETE", "/containers/" + found.firstKey() + "?force=1&v=1", Json.NULL);
+            if (!found.isEmpty()) { // one removal and one start, so the next heartbeat is in time
+                String stray = List.copyOf(found.keySet()).get(RANDOM.nextInt(found.size()));
+                docker("DELETE", "/containers/" + stray + "?force=1&v=1", Json.NULL);
             }
             if (!toStart.isEmpty()) {
                 launch(toStart.get(RANDOM.nextInt(toStart.size()))); // any, in case one fails
@@ -451,7 +452,7 @@ public final class Minimal {
         Path logDir = Path.of("minimal-" + port);
         token = init ? Ids.random(RANDOM) : token;
         require(!init || !Files.exists(logDir), logDir + " has a swarm; return to it with `join`");
-        if (init || Files.exists(logDir)) {
+        if (init || Files.exists(logDir) && !new FileDisk(logDir).list().isEmpty()) {
             startManager(logDir, init);
         }
         Role role = Role.valueOf(ask(new Join(self, raft != null)).text());

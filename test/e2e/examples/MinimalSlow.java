@@ -84,6 +84,7 @@ class MinimalSlow {
         repeatedJoinChangesNothing();
         commandWhoseLeaderDiesTakesEffectOnce();
         deposedLeaderAnswersNothingAndFollows();
+        managersReturnFromTheirLogs();
         voterWithoutItsLogIsRefused();
         play(end);
         assertEquals(stranger + "\n", type("docker rm " + stranger));
@@ -143,7 +144,7 @@ class MinimalSlow {
     /// and returns when the others have elected a leader and changed the store.
     private void deposedLeaderAnswersNothingAndFollows() throws IOException {
         int leader = leader();
-        byte[] list = "{\"Token\":\"%s\",\"Command\":{\"ListNodes\":{}}}"
+        byte[] list = "{\"Id\":\"1\",\"Token\":\"%s\",\"Command\":{\"ListNodes\":{}}}"
                 .formatted(type("echo $MINIMAL_TOKEN").strip()).getBytes(StandardCharsets.UTF_8);
         List<Integer> followers = new ArrayList<>(List.of(7001, 7002, 7003));
         followers.remove((Integer) leader);
@@ -157,11 +158,22 @@ class MinimalSlow {
         expect("docker ps -a --filter label=minimal --format '{{.State}}'", "running\n");
     }
 
+    private void managersReturnFromTheirLogs() throws IOException {
+        List<Integer> managers = List.of(7001, 7002, 7003);
+        assertEquals("committed\n", type("minimal service create last 0 busybox:lab"));
+        signal("KILL", managers);
+        for (int port : managers) {
+            type("minimal join %d > /dev/null & pid%d=$!".formatted(port, port % 10));
+        }
+        assertEquals("the name is in use\n", type("minimal service create last 0 busybox:lab"));
+        expect("minimal node ls", ALL_READY);
+    }
+
     private void voterWithoutItsLogIsRefused() throws IOException {
         int follower = leader() == 7001 ? 7002 : 7001;
         signal("KILL", List.of(follower));
         assertEquals("manager " + follower + " has lost its log; join with another port\n",
-                type("rm -r minimal-" + follower + "; minimal join " + follower));
+                type("rm minimal-" + follower + "/*; minimal join " + follower));
     }
 
     /// Types each command of a block. One that only looks is repeated until it prints the lines.
