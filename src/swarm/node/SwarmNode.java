@@ -17,6 +17,7 @@ import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.store.View;
 import swarm.io.disk.StateDir;
 import swarm.io.disk.StateFiles;
 import swarm.io.transport.ManagerLink;
@@ -169,10 +170,15 @@ public final class SwarmNode implements AutoCloseable {
 
     /// Returns what this host should get before anything fails. It is no part of [#problems].
     public List<Problem> advice() {
-        boolean isOnlyNode = manager().filter(part -> part.view().nodes().size() == 1).isPresent();
-        return Stream.concat(traffic.overlay.advice().stream(),
-                isOnlyNode ? self.ownAddress.adviceForOnlyNode().stream() : Stream.empty())
-                .toList();
+        Optional<Problem> address = manager().filter(part -> isAlone(part.view()))
+                .flatMap(_ -> self.ownAddress.adviceForOnlyNode());
+        return Stream.concat(traffic.overlay.advice().stream(), address.stream()).toList();
+    }
+
+    /// Whether no other node has ever reported. A join that fails may leave an empty record.
+    private boolean isAlone(View view) {
+        return view.nodes().stream().filter(node -> !node.id().equals(state().node()))
+                .allMatch(node -> node.description().hostname().isEmpty());
     }
 
     /// Returns [#problems] and that of a manager without a leader. It leaves out the ordinary waits
