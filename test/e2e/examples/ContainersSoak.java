@@ -96,11 +96,12 @@ class ContainersSoak {
                 + "swarm-class-node").ok().text());
     }
 
-    /// The advice ends when a node has joined, here through a NAT of its own.
+    /// The advice outlasts a join that fails. It ends when a node has joined, here through a NAT.
     private void copyTheTutorialsAddress() throws IOException {
         on(1, "docker swarm init --advertise-addr 192.168.99.100").ok();
+        on(1, "swarm status --check").ok();
         assertTrue(on(1, "form-swarm").err().contains("run `swarm status` on node1"));
-        assertTrue(on(1, "swarm status --check").ok().out().contains("addr 192.0.2.11`"));
+        assertTrue(on(1, "swarm status").ok().out().contains("addr 192.0.2.11`"));
         on(5, "iptables -t nat -A OUTPUT -d 192.168.99.100 -j DNAT --to 192.0.2.11").ok();
         String token = on(1, "docker swarm join-token -q worker").ok().text();
         on(5, "docker swarm join --token " + token + " 192.168.99.100").ok();
@@ -208,8 +209,8 @@ class ContainersSoak {
         on(1, "ping -c 1 node2").ok();
         on(1, "wget -q -O - 127.0.0.1:8080").ok();
         assertTrue(on(1, "ifconfig eth0").ok().out().contains("192.0.2.11"));
-        laptop.run("printf 'ihello\\033:wq\\n' | docker compose exec -T node3 vi /laptop/note; "
-                + "grep -x hello note; rm note").ok();
+        on(3, "vi -c 'wq /laptop/note' /etc/hostname").ok();
+        laptop.run("grep -x node3 note; rm note").ok();
         String choice = onPage("export DOCKER_HOST=unix:///shared/node5.sock");
         assertEquals("node5", on(1, "sh -c '" + choice + "; docker info -f {{.Name}}'").text());
     }
