@@ -26,8 +26,8 @@ RUN chmod 755 /usr/local/bin/entrypoint /usr/local/bin/form-swarm
 WORKDIR /root
 # With `container`, the engine loads no AppArmor profile into the kernel that it shares.
 ENV container=docker SWARM_HOST=unix:///run/docker.sock
-# For stack.yml. No registry has this tag, so no node pulls it.
-ENV IMAGE=busybox:lab
+# No registry has this tag, so no node pulls it.
+RUN sed -i 's/IMAGE:-busybox}/IMAGE:-busybox:lab}/' stack.yml
 # Podman ignores a separate interval for the start.
 HEALTHCHECK --start-period=5m --interval=5s CMD test -e /run/booted
 ENTRYPOINT ["entrypoint"]
