@@ -245,6 +245,10 @@ final class KernelNetworks {
         if (!Netfilter.OF_HOST.filtersBridges()) {
             Command.requestModule("br_netfilter");
         }
+        // A host may forbid the kernel to load modules by itself.
+        if (!Netfilter.OF_HOST.filtersBridges() && Subprocess.find("modprobe").isPresent()) {
+            Command.run("", "modprobe", "br_netfilter");
+        }
         // The bridge gets another hardware address, and containers may know the old one.
         if (Files.isWritable(Interfaces.setting(network.bridge(), "arp_notify"))) {
             Interfaces.enable(network.bridge(), "arp_notify");

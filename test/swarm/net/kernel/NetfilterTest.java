@@ -69,21 +69,24 @@ class NetfilterTest {
         Netfilter kernel = new Netfilter(root);
         for (String refusal : WITHOUT_CONNMARK) {
             Problem problem = kernel.explain("cannot write the firewall rules: " + refusal);
-            assertEquals("the kernel lacks the extension connmark of iptables", problem.cause());
+            assertEquals("the kernel lacks the extension connmark of iptables: cannot write the "
+                    + "firewall rules: " + refusal, problem.cause());
             assertTrue(problem.remedy().contains("kernel-modules-extra"), problem::text);
         }
         assertEquals("line 3 failed", kernel.explain("line 3 failed").text());
     }
 
-    @Test void kernelOfWslIsToBeUpdatedForAnyMissingModule(@TempDir Path root) throws IOException {
+    @Test void oldKernelOfWslIsToBeUpdatedForAnyMissingModule(@TempDir Path root) throws IOException {
         Path release =
                 Files.createDirectories(root.resolve("proc/sys/kernel")).resolve("osrelease");
         Netfilter kernel = new Netfilter(root);
         Supplier<Stream<String>> remedies = () -> Stream.of(remedy(root, true),
                 kernel.explain(WITHOUT_CONNMARK.getFirst()).remedy(),
                 kernel.explain("Error: Unknown device type.").remedy());
-        Files.writeString(release, "6.12.48+deb13-amd64\n");
-        remedies.get().forEach(text -> assertFalse(text.contains("wsl"), text));
+        for (String other : List.of("5.10.0-35-amd64", "6.6.87.2-microsoft-standard-WSL2")) {
+            Files.writeString(release, other + "\n");
+            remedies.get().forEach(text -> assertFalse(text.contains("wsl"), text));
+        }
         Files.writeString(release, "5.15.133.1-microsoft-standard-WSL2\n");
         remedies.get().forEach(text -> assertTrue(
                 text.contains("`wsl --update`") && !text.contains("package"), text));
