@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -77,8 +79,10 @@ class EngineGapsTest {
 
     @Test
     void containerThatDoesNotGetItsSocketIsRemoved() throws IOException, JsonException {
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(state.resolve("s.sock"))).close();
         engine = new DockerEngine(Endpoint.parse(fake.host()), Specs.LABEL, state.resolve("test"),
-                Files.createFile(state.resolve("s.sock")));
+                state.resolve("s.sock"));
         EngineCall create = mounting("{'Type':'bind','Source':'" + state.resolve("s.sock")
                 + "','Target':'/d.sock'}");
         fake.json("POST /containers/create", 201, "{\"Id\":\"c\"}");
