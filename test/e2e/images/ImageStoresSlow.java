@@ -100,6 +100,14 @@ class ImageStoresSlow extends ImageStoreHosts {
     }
 
     @Test
+    void aWorkerSuppliesABuildThatIsNamedByItsIdToBothStores() throws IOException {
+        build(WORKER, "byid", "1");
+        create(CLASSIC, "byid", idOf(WORKER, "byid"));
+        awaitEverywhere("byid", "1");
+        service(CLASSIC, "rm byid");
+    }
+
+    @Test
     void aWorkerSuppliesOnlyAnImageWithARecordedDigest() throws IOException {
         build(WORKER, "foreign", "1");
         create(CLASSIC, "foreign", "--restart-condition none --constraint node.role==manager "

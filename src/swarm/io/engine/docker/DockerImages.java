@@ -93,8 +93,15 @@ public final class DockerImages {
     /// Returns the engine's description of an image, found by its name or by its digest.
     EngineResponse find(String image) throws IOException {
         EngineResponse named = api.ask(path(image) + "/json");
-        return named.status() != 404 || !hasDigest(image) ? named
-                : withDigest(digestOrWhole(image));
+        return named.status() != 404 || !hasDigest(pinned(image)) ? named
+                : withDigest(digestOrWhole(pinned(image)));
+    }
+
+    /// Returns a whole id with itself as the digest, and any other name as it is. An id proves an
+    /// image's content too, so any node may supply it. Another store gives the copy another id.
+    private static String pinned(String image) {
+        String digest = "sha256:" + image.replaceFirst("^sha256:", "");
+        return ImageReference.isId(image) ? digest + "@" + digest : image;
     }
 
     private EngineResponse withDigest(String digest) throws IOException {
@@ -143,6 +150,9 @@ public final class DockerImages {
     /// because only a container protects an image from `image prune -a`. The containerd store also
     /// keeps the tag in that name, so the id is the last choice.
     String localName(String image) throws IOException {
+        if (ImageReference.isId(image)) {
+            return id(image).orElse(image);
+        }
         if (!hasDigest(image)) {
             return image;
         }
@@ -186,7 +196,7 @@ public final class DockerImages {
 
     private Optional<EngineAnswer> receive(String image, Optional<TaggedImage> latest,
             Consumer<String> source) throws IOException {
-        String wanted = latest.map(found -> image + "@" + found.id()).orElse(image);
+        String wanted = latest.map(found -> image + "@" + found.id()).orElse(pinned(image));
         if (isCurrent(image, latest)) {
             return Optional.of(new EngineAnswer.Done());
         }
