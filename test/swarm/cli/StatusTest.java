@@ -298,6 +298,17 @@ class StatusTest extends StatusFixture {
     }
 
     @Test
+    void pauseWithoutAWayBackOffersNoRollback() {
+        have(1, 0);
+        fail(serve("app", "Replicated", 2, 1, 1), "failed", "task: non-zero exit (1)", 1);
+        services.set(0, services.getFirst().asObj().with("UpdateStatus", Json.obj()
+                .with("State", "paused").with("Message", "update paused; cannot roll back: gone"))
+                .with("Deployment", Json.obj().with("Stage", "paused")));
+        script("", "");
+        assertTrue(shown().contains("exit (1) Deploy a corrected version."), this::shown);
+    }
+
+    @Test
     void watchShowsWhatItHasReadBeforeItPauses() {
         have(1, 0);
         script("", "");

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
 import swarm.core.model.Problem.Kind;
 import swarm.core.model.TaskState;
@@ -109,6 +110,9 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
                 service.name() + ": " + update.message() + ". " + details, service.name());
         if (update.state() != UpdateStatus.State.PAUSED || loginRemedy(failed).isPresent()) {
             return problem.withRemedy(remedy(failed));
+        }
+        if (update.message().contains(Phrases.CANNOT_ROLL_BACK)) {
+            return problem.withRemedy("Deploy a corrected version.");
         }
         // A rollback would run tasks again that have done their work.
         if (service.deployment().filter(found -> found.counts().completed() > 0).isPresent()) {

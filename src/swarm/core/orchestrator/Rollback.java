@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
 import swarm.core.model.Network;
+import swarm.core.model.Phrases;
 import swarm.core.model.Service;
 import swarm.core.model.Slot;
 import swarm.core.model.StoredObject;
@@ -26,7 +27,7 @@ public final class Rollback {
     public static Optional<String> obstacle(Service service, View view) {
         return service.previousSpec().flatMap(previous ->
                 NewTask.removedNeed(previous.taskTemplate(), service, view))
-                .map(what -> "cannot roll back: the previous spec needs " + what
+                .map(what -> Phrases.CANNOT_ROLL_BACK + ": the previous spec needs " + what
                         + ", which was removed; update the service instead");
     }
 
