@@ -157,21 +157,6 @@ class PortsSlow extends PortHosts {
         lab.awaitClientSeen("10.77.0.1:9080");
     }
 
-    @Order(3)
-    @Test void clientsFollowAChangedNumberToTheSameTask() throws IOException {
-        String container = cluster.engine(1).container("echo");
-        for (List<Integer> move : List.of(List.of(9080, 9090), List.of(9090, 9080))) {
-            lab.docker("service update -q --publish-rm 80 --publish-add " + move.getLast()
-                    + ":80 echo").ok();
-            for (int host = 0; host < HOSTS; host++) {
-                lab.awaitClientSeen(net.address(host) + ":" + move.getLast());
-            }
-            Lab.await("the old port is closed", () -> TrafficLab
-                    .seenAs(lab.client, net.address(0) + ":" + move.getFirst()).isEmpty());
-            assertEquals(container, cluster.engine(1).container("echo"));
-        }
-    }
-
     @Order(4)
     @Test void nothingFailsWhileADaemonRestartsAndANodeIsDrained() throws IOException {
         assertNothingFailsWhileRestarting(1);

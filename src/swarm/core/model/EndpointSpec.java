@@ -27,6 +27,14 @@ public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
                 && bindings().equals(other.bindings());
     }
 
+    /// Returns whether each number that this spec names is among the `published` ports. Clients of
+    /// a number that is gone stay connected for as long as their task runs.
+    public boolean keepsNumbersIn(List<PortConfig> published) {
+        return ports.stream().filter(port -> port.publishedPort() != 0).allMatch(port ->
+                published.stream().anyMatch(its -> its.publishedPort() == port.publishedPort()
+                        && its.targetKey().equals(port.targetKey())));
+    }
+
     private TreeSet<String> bindings() {
         return new TreeSet<>(ports.stream().map(port -> port.onHost()
                 ? port.publishedPort() + ":" + port.targetKey() : port.targetKey()).toList());

@@ -56,7 +56,7 @@ public final class NewTask {
     /// only before the task is prepared or after it ended, and placement only if the task's node
     /// violates the constraints. (swarmkit orchestrator/task.go)
     ///
-    /// Departs: Docker also replaces a task for another number of a port of mode ingress.
+    /// Departs: Docker also replaces a task if the spec merely names a number that was assigned.
     public static boolean isOutdated(Task task, Service service, View view) {
         if (task.specVersion().equals(service.specVersion())) {
             return false;
@@ -70,9 +70,10 @@ public final class NewTask {
         if (view.nodeOf(task).filter(next.spec()::allows).isPresent()) {
             own = own.withPlacement(next.spec().placement());
         }
-        boolean bindsSame = task.endpoint().orElse(EndpointSpec.DEFAULTS)
-                .bindsSameAs(service.spec().endpoint());
-        return !own.equals(next.spec()) || !bindsSame
+        EndpointSpec endpoint = task.endpoint().orElse(EndpointSpec.DEFAULTS);
+        boolean hasSamePorts = endpoint.bindsSameAs(service.spec().endpoint())
+                && endpoint.keepsNumbersIn(service.endpoint().ports());
+        return !own.equals(next.spec()) || !hasSamePorts
                 || !task.jobIteration().equals(next.jobIteration());
     }
 

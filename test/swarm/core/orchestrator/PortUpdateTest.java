@@ -17,7 +17,7 @@ import swarm.core.scheduler.LeaderFixture;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
-/// An update of a service's ports replaces its tasks only if their containers would differ.
+/// An update of a service's ports replaces its tasks only if the ports differ.
 final class PortUpdateTest {
     private static final String FIXED = "{'TargetPort':80,'PublishedPort':8080}";
     private static final String ASSIGNED = "{'TargetPort':81}";
@@ -75,10 +75,9 @@ final class PortUpdateTest {
     }
 
     /// Docker's client waits until the tasks are listed as up to date.
-    @Test void otherNumberReplacesNoTaskUnderANewLeaderEither() throws JsonException {
-        update(PORTS.replace("8080", "9090"));
+    @Test void assignedNumberReplacesNoTaskUnderANewLeaderEither() throws JsonException {
+        update(PORTS.replace("81}", "81,'PublishedPort':" + numbers().get(1) + "}"));
         leader.elect();
-        assertEquals(9_090, numbers().getFirst());
         assertEquals(first, tasks());
         assertEquals(2, Json.parse(LeaderFixtures.ask(leader, "GET",
                 "/tasks?filters=%7B%22_up-to-date%22:%5B%22true%22%5D%7D", "").body())
@@ -87,10 +86,11 @@ final class PortUpdateTest {
 
     @ParameterizedTest
     @ValueSource(strings = {FIXED + "," + ON_HOST, PORTS + ",{'TargetPort':83}",
+            "{'TargetPort':80,'PublishedPort':9090}," + ASSIGNED + "," + ON_HOST,
             FIXED + ",{'TargetPort':81,'Protocol':'udp'}," + ON_HOST,
             FIXED + ",{'TargetPort':81,'PublishMode':'host'}," + ON_HOST,
             FIXED + "," + ASSIGNED + ",{'TargetPort':82,'PublishedPort':92,'PublishMode':'host'}"})
-    void otherBindingsReplaceAllTasks(String ports) {
+    void otherPortsReplaceAllTasks(String ports) {
         update(ports);
         assertEquals(2, tasks().stream().filter(task -> !first.contains(task)).count());
     }
