@@ -1,5 +1,6 @@
 package swarm.core.routes;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -117,7 +118,8 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
                                 .toList(), forwarding),
                 new AgentMessage.PortBackends(all, changed(ports), gone(ports)),
                 new AgentMessage.Networks(all, port,
-                        tables.stream().flatMap(table -> update(table).stream()).toList()),
+                        tables.stream().flatMap(table -> update(table).stream()).toList(),
+                        tables.stream().flatMap(table -> namesUpdate(table).stream()).toList()),
                 local, answered);
     }
 
@@ -128,8 +130,7 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
             return Optional.of(AgentMessage.NetworkUpdate.left(change.key()));
         }
         NetworkTable now = change.now().get();
-        Optional<NetworkTable> before =
-                change.before().filter(table -> table.network().equals(now.network()));
+        Optional<NetworkTable> before = base(change, now);
         var tasks = now.endpoints()
                 .since(before.map(NetworkTable::endpoints).orElseGet(SharedMap::empty));
         if (before.isPresent() && tasks.isEmpty()) {
@@ -138,6 +139,31 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
         return Optional.of(new AgentMessage.NetworkUpdate(change.key(),
                 before.isEmpty() ? Optional.of(now.network()) : Optional.empty(),
                 changed(tasks), gone(tasks)));
+    }
+
+    /// Returns the change of the names that always resolve; empty if they are the same.
+    private static Optional<AgentMessage.VirtualIpUpdate> namesUpdate(
+            SharedMap.Difference<String, NetworkTable> change) {
+        if (change.now().isEmpty()) {
+            return Optional.empty();
+        }
+        NetworkTable now = change.now().get();
+        TreeMap<String, List<String>> added = new TreeMap<>();
+        List<String> gone = new ArrayList<>();
+        for (var address : now.services()
+                .since(base(change, now).map(NetworkTable::services).orElseGet(SharedMap::empty))) {
+            address.now().ifPresentOrElse(names -> added.put(address.key(), names),
+                    () -> gone.add(address.key()));
+        }
+        return added.isEmpty() && gone.isEmpty() ? Optional.empty()
+                : Optional.of(new AgentMessage.VirtualIpUpdate(change.key(),
+                        List.copyOf(added.keySet()), gone, added));
+    }
+
+    /// Returns the table that a change builds on; empty if the network itself is new or changed.
+    private static Optional<NetworkTable> base(SharedMap.Difference<String, NetworkTable> change,
+            NetworkTable now) {
+        return change.before().filter(table -> table.network().equals(now.network()));
     }
 
     private static <V> List<V> changed(List<SharedMap.Difference<TaskId, V>> changes) {

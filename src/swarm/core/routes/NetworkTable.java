@@ -19,8 +19,8 @@ import swarm.core.store.SharedMap;
 /// - `blocks`: the same tasks, by the first address in the /24 of their virtual IP.
 /// - `attached`: the users' containers by node.
 /// - `allocated`: the virtual IPs of all services, and some removed ones, each as its own key.
-/// - `services`: at those whose names always resolve, the service's name and aliases. They are not
-///   saved, and a leader of version 0.12 sends those of all services.
+/// - `services`: at those whose names always resolve, the service's name and aliases. A leader of
+///   version 0.12 sends those of all services.
 public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> endpoints,
         EndpointIndex addresses, EndpointIndex places, EndpointIndex virtualIps,
         EndpointIndex blocks, EndpointIndex attached, SharedMap<String, String> allocated,

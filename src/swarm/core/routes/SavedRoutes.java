@@ -13,8 +13,8 @@ import swarm.json.Since;
 /// The stored form of [KnownRoutes], or of their changes. A daemon that starts while no manager
 /// answers has its names and ports again from these.
 ///
-/// They lack the withdrawn tasks, the nodes that are down, and the list of virtual addresses. Only
-/// a leader's present state may end connections.
+/// They lack the withdrawn tasks, the nodes that are down, and the virtual addresses but those
+/// whose names always resolve. Only a leader's present state may end connections.
 @Since(3)
 public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends backends,
         AgentMessage.Networks networks, List<RouteTables.LocalTask> local, List<NodeId> answered) {
@@ -34,6 +34,7 @@ public record SavedRoutes(AgentMessage.Peers peers, AgentMessage.PortBackends ba
                     .filter(address -> !address.isEmpty()).toList();
             virtualIps.add(new AgentMessage.VirtualIpUpdate(network.id(), addresses, List.of()));
         }
+        virtualIps.addAll(networks.virtualIps());
         return new AgentMessage.Networks(networks.all(), networks.port(),
                 networks.networks().stream().map(this::withWaysOut).toList(), virtualIps);
     }

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.model.Network;
@@ -40,6 +42,24 @@ class SavedRoutesTest {
                 .with(new AgentMessage.Networks(true, 4_789, List.of(network)))
                 .withObserved(List.of(web), List.of());
         return routes.saved();
+    }
+
+    @Test void namesThatAlwaysResolveAreRestoredWithTheirChanges() throws JsonException {
+        KnownRoutes first = KnownRoutes.NONE.with(routes()).with(names("10.0.1.2", List.of()));
+        KnownRoutes second = first.with(names("10.0.1.3", List.of("10.0.1.2")));
+        KnownRoutes read = KnownRoutes.NONE.with(SavedRoutes.fromBytes(first.saved().toBytes()))
+                .with(SavedRoutes.fromBytes(second.since(first).toBytes()));
+        NetworkTable restored = KnownRoutes.NONE.with(read.saved().restoredNetworks()).networks()
+                .find(NETWORK.id()).orElseThrow();
+        assertEquals(Optional.of(List.of("api")), restored.services().find("10.0.1.3"));
+        assertEquals(Optional.empty(), restored.services().find("10.0.1.2"));
+        assertTrue(RecordCodec.release(second.saved()) <= Since.OLDEST_PEER);
+    }
+
+    private static AgentMessage.Networks names(String address, List<String> gone) {
+        return new AgentMessage.Networks(false, 4_789, List.of(),
+                List.of(new AgentMessage.VirtualIpUpdate(NETWORK.id(), List.of(address), gone,
+                        new TreeMap<>(Map.of(address, List.of("api"))))));
     }
 
     @Test void lastReleaseCanReadThem() throws JsonException {
