@@ -7,6 +7,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,8 +30,10 @@ record Resolver(DnsMessage query, boolean stream) {
     private static final int PORT = 53;
     private static final long LATE_MS = 1_000;
     private static final long TIMEOUT_MS = 3_700;
+    /// When a query for a short name is repeated. Its client does not repeat it, see [#forward].
+    private static final int REPEAT_MS = 1_200;
 
-    /// The reply of the server at this place in the list; empty if it failed or refused.
+    /// The reply of the server at this place in the list; empty if it cannot be reached.
     private record Outcome(int place, Optional<byte[]> reply) { }
 
     /// Returns the reply for the client. Without a server the name does not exist: if the reply
@@ -40,8 +43,7 @@ record Resolver(DnsMessage query, boolean stream) {
         if (servers.isEmpty()) {
             return query.reply(DnsMessage.NAME_ERROR);
         }
-        int unanswered =
-                Zone.isShort(query.name()) ? DnsMessage.NAME_ERROR : DnsMessage.SERVER_FAILURE;
+        int unanswered = isShort() ? DnsMessage.NAME_ERROR : DnsMessage.SERVER_FAILURE;
         List<Thread> asked = new ArrayList<>();
         try {
             return first(servers.stream().limit(SERVERS_MAX).toList(), asked)
@@ -55,8 +57,13 @@ record Resolver(DnsMessage query, boolean stream) {
         }
     }
 
+    private boolean isShort() {
+        return Zone.isShort(query.name());
+    }
+
     /// Returns the first reply that finds the name. Any other reply counts only when the servers
-    /// before it have failed or the time is over, because they may know private names.
+    /// before it have failed or the time is over, because they may know private names. Empty if no
+    /// server has answered, not even with a failure.
     private Optional<byte[]> first(List<String> servers, List<Thread> asked)
             throws InterruptedException {
         BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
@@ -64,6 +71,7 @@ record Resolver(DnsMessage query, boolean stream) {
         TreeMap<Integer, String> open = new TreeMap<>();
         servers.forEach(server -> open.put(open.size(), server));
         long end = Time.now() + TIMEOUT_MS;
+        boolean anyAnswered = false;
         while (Time.now() < end && !open.isEmpty()
                 && (replies.isEmpty() || open.firstKey() < replies.firstKey())) {
             int next = asked.size();
@@ -71,25 +79,29 @@ record Resolver(DnsMessage query, boolean stream) {
                 asked.add(Thread.ofVirtual().name("dns-upstream")
                         .start(() -> outcomes.add(new Outcome(next, ask(servers.get(next))))));
             }
-            Optional.ofNullable(outcomes.poll(Math.min(LATE_MS, end - Time.now()),
-                    TimeUnit.MILLISECONDS)).ifPresent(outcome -> {
-                        open.remove(outcome.place());
-                        outcome.reply().ifPresent(reply -> replies.put(outcome.place(), reply));
-                    });
+            Optional<Outcome> outcome = Optional.ofNullable(
+                    outcomes.poll(Math.min(LATE_MS, end - Time.now()), TimeUnit.MILLISECONDS));
+            outcome.ifPresent(its -> open.remove(its.place()));
+            Optional<byte[]> reply = outcome.flatMap(Outcome::reply);
+            anyAnswered |= reply.isPresent();
+            reply.filter(its -> !DnsMessage.isFailure(its))
+                    .ifPresent(its -> replies.put(outcome.get().place(), its));
             Optional<byte[]> found = replies.values().stream().filter(DnsMessage::hasRecords)
                     .findFirst();
             if (found.isPresent()) {
                 return found;
             }
         }
-        return replies.values().stream().findFirst();
+        return replies.isEmpty() && anyAnswered
+                ? Optional.of(query.reply(DnsMessage.SERVER_FAILURE))
+                : replies.values().stream().findFirst();
     }
 
     private Optional<byte[]> ask(String server) {
         try {
             InetSocketAddress to = new InetSocketAddress(InetAddress.ofLiteral(server), PORT);
             return Optional.of(stream ? askByStream(to) : askByDatagram(to))
-                    .filter(reply -> query.isAnsweredBy(reply) && !DnsMessage.isFailure(reply));
+                    .filter(query::isAnsweredBy);
         } catch (IOException | IllegalArgumentException failed) {
             return Optional.empty();
         }
@@ -100,11 +112,18 @@ record Resolver(DnsMessage query, boolean stream) {
     private byte[] askByDatagram(InetSocketAddress server) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(server);
-            socket.send(new DatagramPacket(query.bytes(), query.bytes().length));
+            socket.setSoTimeout(isShort() ? REPEAT_MS : 0);
+            DatagramPacket question = new DatagramPacket(query.bytes(), query.bytes().length);
+            socket.send(question);
             byte[] buffer = new byte[query.datagramBytesMax() + 1];
             while (true) {
                 DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
-                socket.receive(packet);
+                try {
+                    socket.receive(packet);
+                } catch (SocketTimeoutException lost) {
+                    socket.send(question);
+                    continue;
+                }
                 byte[] reply = Arrays.copyOf(buffer, packet.getLength());
                 if (query.isAnsweredBy(reply)) {
                     return reply.length < buffer.length ? reply : query.truncated();

@@ -39,7 +39,7 @@ final class NamesTest {
             Tables.web(3, "10.0.2.13", 1, ""), Tables.web(4, "10.0.2.14", 2, ""));
     private Names names = new Names(List.of(front, back));
 
-    private static byte[] query(String name, int type) {
+    static byte[] query(String name, int type) {
         ByteBuffer query = ByteBuffer.allocate(UDP).putShort((short) 77).putShort((short) 0x0100)
                 .putShort((short) 1).putShort((short) 0).putInt(0);
         for (String label : name.split("\\.")) {
