@@ -194,8 +194,8 @@ public final class Agent {
             case AgentInput.StandbyDialed dial -> session.onStandbyDialed(dial);
             case AgentInput.TimeoutsRestored saved -> session.restore(saved.timeouts());
             case AgentInput.FromManager from -> onMessage(from.message(), now, out);
-            case AgentInput.CallFinished callFinished -> calls.end(callFinished.callId()).ifPresent(
-                    call -> onAnswer(call, callFinished, now, wallClock, out));
+            case AgentInput.CallFinished callFinished -> calls.onAnswer(callFinished, now)
+                    .ifPresent(call -> onAnswer(call, callFinished, now, wallClock, out));
             case AgentInput.NetworksApplied(long number) -> routes.onApplied(number)
                     .forEach(confirmation -> out.add(new AgentOutput.ToManager(confirmation)));
             case AgentInput.Probed probed ->

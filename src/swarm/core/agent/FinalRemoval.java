@@ -26,7 +26,7 @@ public final class FinalRemoval {
     /// Takes the answers that have come, at first none. Returns the next calls to the engine.
     public List<AgentOutput.Call> step(long now, List<AgentInput.CallFinished> answers) {
         for (AgentInput.CallFinished finished : answers) {
-            PendingCalls.Pending ended = calls.end(finished.callId()).orElseThrow();
+            PendingCalls.Pending ended = calls.onAnswer(finished, now).orElseThrow();
             String container = ((PendingCalls.Caller.OfStray) ended.caller()).containerId();
             unassigned.onAnswer(container, ended.call(), finished.answer(), NO_RETRIES);
         }

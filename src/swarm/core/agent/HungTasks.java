@@ -26,8 +26,9 @@ final class HungTasks {
     private static final int NAMES_MAX = 5;
     private static final long NANOS_PER_MS = 1_000_000;
 
-    /// `call` is the last one that was overdue. The first was due at `since`, in monotonic ms.
-    private record Entry(Task task, EngineCall call, long since) {
+    /// `call` is the last one that was overdue, and was made at `startedAt`. The first was due at
+    /// `since`. Both are in monotonic ms.
+    private record Entry(Task task, EngineCall call, long startedAt, long since) {
         /// A stop is not a reason, because it is usually overdue during its grace period.
         boolean makesSuspect(Task other) {
             return !(call instanceof EngineCall.Stop) && task.serviceId().equals(other.serviceId())
@@ -64,6 +65,11 @@ final class HungTasks {
     /// When the whole engine was last known to be lost, in monotonic ms; MIN_VALUE if never.
     private long engineLostAt = Long.MIN_VALUE;
 
+    /// Returns when a task's last overdue call was made; MIN_VALUE if the task does not hang.
+    long lastTriedAt(TaskId task) {
+        return find(task).map(Entry::startedAt).orElse(Long.MIN_VALUE);
+    }
+
     /// Returns the lane for a task's call.
     Lane lane(Task task, EngineCall call) {
         Lane usual = PendingCalls.lane(call);
@@ -81,7 +87,7 @@ final class HungTasks {
         }
         long graceNs = call instanceof EngineCall.Stop stop ? stop.graceNs().orElse(0L) : 0;
         long since = find(task.id()).map(Entry::since).orElse(startedAt + graceNs / NANOS_PER_MS);
-        hung.put(task.id(), new Entry(task, call, since));
+        hung.put(task.id(), new Entry(task, call, startedAt, since));
     }
 
     /// Takes the answer to any call of a task.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.TaskId;
 import swarm.runtime.Invariant;
@@ -20,10 +21,15 @@ import swarm.runtime.Invariant;
 /// monitor limits its own calls, which must not wait behind calls that hang.
 ///
 /// A call that is *overdue* gives up its place in the lane, and continues. So calls that hang only
-/// delay the others, however many they are.
+/// delay the others, however many they are. An engine that is merely busy completes a slow call
+/// now and then, and that makes the others overdue later.
 final class PendingCalls {
-    /// Longer than the calls of a busy engine, and shorter than the timeout of an inspection.
+    /// Longer than most calls, and shorter than the timeout of an inspection.
     static final long OVERDUE_MS = 8_000;
+    /// A call that succeeds after this time shows that the engine is busy.
+    private static final long SLOW_MS = 2_000;
+    /// A call is overdue after this time even then.
+    private static final long OVERDUE_MAX_MS = 60_000;
 
     /// The part of the agent that made a call.
     sealed interface Caller {
@@ -72,6 +78,9 @@ final class PendingCalls {
     /// The time of the present step, in monotonic ms.
     private long now;
 
+    /// When a slow call last succeeded, in monotonic ms; MIN_VALUE if none has.
+    private long busyAt = Long.MIN_VALUE;
+
     /// Begins a step. Returns the calls that have become overdue.
     List<Pending> advance(long time) {
         now = time;
@@ -85,7 +94,11 @@ final class PendingCalls {
 
     /// Returns when the next call is overdue; NEVER if no call has a place.
     long deadline() {
-        return places.isEmpty() ? NEVER : pending.get(places.firstKey()).startedAt() + OVERDUE_MS;
+        if (places.isEmpty()) {
+            return NEVER;
+        }
+        long startedAt = pending.get(places.firstKey()).startedAt();
+        return Math.min(Math.max(startedAt, busyAt) + OVERDUE_MS, startedAt + OVERDUE_MAX_MS);
     }
 
     boolean room(EngineCall call) {
@@ -109,6 +122,19 @@ final class PendingCalls {
         busy.merge(lane, 1, Integer::sum);
         made.add(new AgentOutput.Call(last, call));
         return last;
+    }
+
+    /// Ends the call that was answered at this time, unless it was abandoned.
+    Optional<Pending> onAnswer(AgentInput.CallFinished finished, long time) {
+        Optional<Pending> ended = end(finished.callId());
+        boolean wasSlow = ended.filter(call -> lane(call.call()) == Lane.WORKING
+                && time - call.startedAt() >= SLOW_MS).isPresent();
+        boolean succeeded = !(finished.answer() instanceof EngineAnswer.Failed
+                || finished.answer() instanceof EngineAnswer.InProgress);
+        if (wasSlow && succeeded) {
+            busyAt = time;
+        }
+        return ended;
     }
 
     Optional<Pending> end(long id) {

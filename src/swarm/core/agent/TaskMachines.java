@@ -47,9 +47,9 @@ final class TaskMachines {
     private final Map<String, TreeSet<TaskId>> awaiting = new TreeMap<>();
 
     /// The order in which tasks get room for a call. After a boot all containers are inspected,
-    /// and the history must not delay the tasks that need a replacement.
-    private final Comparator<TaskId> endedLast =
-            Comparator.comparing(this::hasEnded).thenComparing(Comparator.naturalOrder());
+    /// and the history must not delay the tasks that need a replacement. Tasks that hang take
+    /// turns, so that one whose share is back is not kept waiting by the retries of the others.
+    private final Comparator<TaskId> order;
 
     private final PendingCalls calls;
     private final HungTasks hung;
@@ -59,6 +59,8 @@ final class TaskMachines {
         this.calls = calls;
         this.hung = hung;
         this.held = held;
+        this.order = Comparator.comparing(this::hasEnded).thenComparingLong(hung::lastTriedAt)
+                .thenComparing(Comparator.naturalOrder());
     }
 
     void add(TaskMachine machine) {
@@ -119,7 +121,7 @@ final class TaskMachines {
 
     /// Lets the active machines `advance`, and then the queued ones while their lanes have room.
     void advanceAll(Consumer<TaskMachine> advance) {
-        active.keySet().stream().sorted(endedLast).map(all::get).forEach(advance);
+        active.keySet().stream().sorted(order).map(all::get).forEach(advance);
         queued.forEach((lane, tasks) -> {
             while (!tasks.isEmpty() && calls.room(lane)) {
                 advance.accept(wake(tasks.first()).orElseThrow());
@@ -167,7 +169,7 @@ final class TaskMachines {
             active.remove(machine.id());
             machine.containerId().ifPresent(id -> idle.put(id, machine));
             lane.ifPresent(next ->
-                    queued.computeIfAbsent(next, _ -> new TreeSet<>(endedLast)).add(machine.id()));
+                    queued.computeIfAbsent(next, _ -> new TreeSet<>(order)).add(machine.id()));
         }
     }
 

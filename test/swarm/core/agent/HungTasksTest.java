@@ -102,6 +102,32 @@ class HungTasksTest extends SteppedAgent {
     }
 
     @Test
+    void serviceWhoseCauseIsOverRunsWhileAnotherStillHangs() {
+        hangs = EngineCall.Start.class::isInstance;
+        assign("hunga", 200);
+        assign("hungz", 6);
+        pass(60_000);
+        hangs = call -> call instanceof EngineCall.Start && subject(call).startsWith("hunga");
+        pass(600_000);
+        assertEquals(6, running("hungz"));
+    }
+
+    /// The engine starts one container after another, each in four seconds.
+    @Test
+    void slowEngineGetsEightCallsAtATimeAndIsNotReported() {
+        hangs = EngineCall.Start.class::isInstance;
+        assign("hung", 48);
+        while (!hanging.isEmpty()) {
+            pass(4_000);
+            assertTrue(hanging.size() <= 8, hanging.size() + " calls");
+            assertEquals("", reported());
+            AgentOutput.Call done = hanging.removeFirst().call();
+            serve(step(new AgentInput.CallFinished(done.callId(), perform(done.call()))));
+        }
+        assertEquals(48, running("hung"));
+    }
+
+    @Test
     void containerThatCanNeitherBeStoppedNorInspectedIsReported() {
         assign("hung", 1);
         hangs = _ -> true;
