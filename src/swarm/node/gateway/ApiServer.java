@@ -71,20 +71,16 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
         }
     }
 
-    /// Returns the resolver of images; empty unless this node is a manager with a Docker engine
-    /// that does not hang.
+    /// Returns the resolver of images; empty unless this node is a manager with a Docker engine.
     private Optional<ImageResolver> images() {
-        if (gateway.refusalIfHung().isPresent()) {
-            return Optional.empty();
-        }
         return lifecycle.member().flatMap(node -> node.manager().flatMap(manager ->
                 gateway.docker().map(docker -> new ImageResolver(docker.images().origins(),
                         manager.view(), node.state().node()))));
     }
 
     private void digest(Exchange exchange, ApiRequest request) throws IOException {
-        Optional<ApiResponse> found = images().flatMap(images ->
-                images.digest(request, ApiRouter.digestOf(request).orElseThrow()));
+        Optional<ApiResponse> found = gateway.refusalIfHung().or(() -> images().flatMap(images ->
+                images.digest(request, ApiRouter.digestOf(request).orElseThrow())));
         respond(exchange,
                 found.isPresent() ? found.get() : gateway.ask(exchange.request(), new byte[0]));
     }
@@ -104,6 +100,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
 
     private void serve(Exchange exchange, ApiRequest sent) throws IOException {
         ImageResolver.Revised revised = ApiRouter.updatedService(sent)
+                .filter(_ -> gateway.refusalIfHung().isEmpty())
                 .flatMap(service -> images().map(images -> images.revise(sent, service)))
                 .orElse(new ImageResolver.Revised(sent, ""));
         ApiRequest request = revised.request();

@@ -42,8 +42,6 @@ public final class EngineGateway implements AutoCloseable {
             "Docker-Experimental");
     /// Creating a hundred containers at once keeps an engine busy for this long.
     private static final Timeouts PATIENT = new Timeouts(2_000, 120_000, 30_000);
-    /// An engine that does not answer a ping in this time counts as lost for the agent too.
-    private static final Timeouts PING = new Timeouts(2_000, 10_000, 10_000);
     private static final int ANSWER_BYTES_MAX = 64 << 20;
     private static final String LOGIN = "X-Registry-Auth";
 
@@ -56,7 +54,6 @@ public final class EngineGateway implements AutoCloseable {
     private final CachedEngineReply version = new CachedEngineReply(() -> object("/version"));
     private final CachedEngineReply info = new CachedEngineReply(() -> object("/info"));
     private final CachedEngineReply abilities = new CachedEngineReply(this::ping);
-    private final EnginePing pings = new EnginePing(() -> query(PING, "/_ping").close());
 
     private EngineGateway(Engine engine, String kind, StateDir dir) {
         this.engine = engine;
@@ -145,9 +142,10 @@ public final class EngineGateway implements AutoCloseable {
         return info.get();
     }
 
-    /// Returns the answer in place of the engine's if the whole engine hangs.
+    /// Returns the answer in place of the engine's if the whole engine hangs. Requests about the
+    /// swarm that can do without an engine that is gone ask this first.
     Optional<ApiResponse> refusalIfHung() {
-        return api.filter(_ -> pings.hangs()).map(docker -> ApiResponse.error(503,
+        return api.filter(DockerApi::hangs).map(docker -> ApiResponse.error(503,
                 "the engine at " + docker.endpoint().text() + " does not answer; restart it"));
     }
 
@@ -155,10 +153,6 @@ public final class EngineGateway implements AutoCloseable {
     ApiResponse ask(Request request, byte[] body) throws IOException {
         if (api.isEmpty()) {
             return ApiResponse.error(501, unavailable(request));
-        }
-        Optional<ApiResponse> hung = refusalIfHung();
-        if (hung.isPresent()) {
-            return hung.get();
         }
         Headers json = Headers.of("Content-Type", "application/json");
         Headers headers = !request.headers().has(LOGIN) ? json

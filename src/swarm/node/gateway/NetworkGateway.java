@@ -13,6 +13,7 @@ import swarm.core.api.Messages;
 import swarm.core.api.NetworkList;
 import swarm.core.api.NetworkPrune;
 import swarm.core.api.Route;
+import swarm.core.store.Table;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.json.Json;
@@ -33,9 +34,9 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
                 .filter(node -> node.manager().isPresent()).map(SwarmNode::router);
         return switch (route) {
             case Route.Read(NetworkList asked) ->
-                list(asked, swarm(manager, request, route), original);
+                list(asked, swarm(manager, request, route), request, original);
             case Route.Stale(NetworkList asked) ->
-                list(asked, swarm(manager, request, route), original);
+                list(asked, swarm(manager, request, route), request, original);
             case Route.Write(NetworkPrune asked) -> lifecycle.member().isEmpty()
                     ? engine.ask(original, request.body())
                     : prune(asked, manager, request, route);
@@ -67,8 +68,13 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
                 : Messages.notFound("network", name);
     }
 
-    private ApiResponse list(NetworkList asked, ApiResponse ofSwarm, Request original)
-            throws IOException {
+    /// A stack's deployment lists its own networks, and does not need an engine that hangs.
+    private ApiResponse list(NetworkList asked, ApiResponse ofSwarm, ApiRequest request,
+            Request original) throws IOException {
+        boolean ofStack = request.value("filters").contains(Table.STACK_LABEL);
+        if (ofStack && ofSwarm.status() == 200 && engine.refusalIfHung().isPresent()) {
+            return ofSwarm;
+        }
         return EngineNetworks.list(ofSwarm.status() == 200 || ofSwarm.status() == 400 ? ofSwarm
                 : EngineNetworks.joined(asked, engineList(asked.ofBridges()),
                         lifecycle.member().isPresent()),
@@ -99,6 +105,12 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
             Route.Swarm route, Request original) throws IOException {
         String name = request.path().substring(request.path().lastIndexOf('/') + 1);
         boolean forService = request.value("scope").equals("swarm");
+        if (request.method().equals("GET") && engine.refusalIfHung().isPresent()) {
+            ApiResponse alone = swarm(manager, request, route);
+            if (alone.status() == 200) {
+                return alone;
+            }
+        }
         ApiResponse ofEngine = ofEngine(name, original);
         boolean own = !forService && EngineNetworks.isOwn(name, ofEngine);
         ApiResponse ofSwarm = own ? Messages.notFound("network", name)
@@ -165,7 +177,8 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
                     : ApiResponse.error(500, Messages.NOT_A_MANAGER);
         }
         String name = Json.parseOrNull(request.body()).asObj().str("Name");
-        return !name.isEmpty() && engine.hasOwnNetwork(name) ? Messages.networkExists(name)
-                : manager.get().answer(request, route);
+        boolean isTaken =
+                !name.isEmpty() && engine.refusalIfHung().isEmpty() && engine.hasOwnNetwork(name);
+        return isTaken ? Messages.networkExists(name) : manager.get().answer(request, route);
     }
 }

@@ -76,7 +76,7 @@ class NetfilterTest {
         assertEquals("line 3 failed", kernel.explain("line 3 failed").text());
     }
 
-    @Test void oldKernelOfWslIsToBeUpdatedForAnyMissingModule(@TempDir Path root) throws IOException {
+    @Test void oldKernelOfWslIsToBeUpdatedForAnyModule(@TempDir Path root) throws IOException {
         Path release =
                 Files.createDirectories(root.resolve("proc/sys/kernel")).resolve("osrelease");
         Netfilter kernel = new Netfilter(root);

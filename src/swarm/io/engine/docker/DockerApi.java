@@ -6,6 +6,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import swarm.core.engine.EngineAnswer;
 import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
@@ -16,6 +17,8 @@ import swarm.http.Request;
 import swarm.http.ReverseProxy;
 import swarm.http.Timeouts;
 import swarm.json.Json;
+import swarm.runtime.Deadline;
+import swarm.runtime.Time;
 
 /// The connections to an engine's API, and the API version to use: the newest that both the engine
 /// and this program support. The engine reports its version in the reply to `/_ping`. It is
@@ -29,6 +32,10 @@ public final class DockerApi {
     private static final Timeouts QUESTION = new Timeouts(2_000, 10_000, 10_000);
     /// For a query whose last response will do. Ends before a silent engine counts as lost.
     private static final Timeouts REFRESH = new Timeouts(2_000, 2_000, 10_000);
+    /// An engine that has answered nothing for this long hangs. A shorter stall is awaited.
+    private static final long HUNG_MS = 30_000;
+    /// How long each further ping waits for such an engine.
+    private static final long RECOVERY_MS = 1_000;
     private static final String VERSION_HEADER = "Api-Version";
     private static final String MAJOR = "1.";
     private static final int NEWEST_MINOR = 47;
@@ -43,6 +50,8 @@ public final class DockerApi {
     /// The version in the latest response that had one; empty before that. It outlasts the engine.
     /// Set by any thread.
     private volatile Optional<String> lastVersion = Optional.empty();
+    /// When the first request since the last response was sent, in monotonic ms; NEVER if none was.
+    private final AtomicLong unansweredSince = new AtomicLong(Deadline.NEVER);
     /// This engine's last description. Set by any thread.
     private volatile Optional<EngineResponse> info = Optional.empty();
 
@@ -64,7 +73,9 @@ public final class DockerApi {
     /// Sends a request as it is and waits for the head of the response. Uses a new connection,
     /// because an engine that is stopping, or has lost its socket, still answers on old ones.
     public ClientResponse send(Timeouts patience, Request request, byte[] body) throws IOException {
+        unansweredSince.compareAndSet(Deadline.NEVER, Time.now());
         ClientResponse call = new HttpClient(endpoint, patience, 0).send(request, body);
+        unansweredSince.set(Deadline.NEVER);
         String version = call.response().headers().value(VERSION_HEADER);
         if (!version.isEmpty()) {
             lastVersion = Optional.of(version);
@@ -167,6 +178,22 @@ public final class DockerApi {
     /// Whether the engine supports this version, 1.MINOR, even if it is spoken to in an older one.
     public boolean since(int minor) throws IOException {
         return minor(engineVersion()) >= minor;
+    }
+
+    /// Returns whether the whole engine hangs. Waits for a ping until the engine has been silent
+    /// for [#HUNG_MS], counting the requests of all callers.
+    public boolean hangs() {
+        long silentMs = Math.max(0, Time.now() - unansweredSince.get());
+        long waitMs = Math.max(RECOVERY_MS, HUNG_MS - silentMs);
+        try {
+            if (!stopped()) {
+                send(new Timeouts(QUESTION.connectMs(), waitMs, waitMs),
+                        new Request("GET", "/_ping", Headers.NONE), new byte[0]).close();
+            }
+            return false;
+        } catch (IOException failed) {
+            return failed instanceof SocketTimeoutException;
+        }
     }
 
     /// Whether the engine was stopped, and a connection would start it again. An engine that has
