@@ -198,12 +198,13 @@ public final class ImageForwarder {
     /// others may have built the image for it.
     private static List<List<NodeId>> holders(View view, List<Node> others, NodeId asker,
             String image) {
+        boolean isVerifiable = ImageReference.hasDigest(image) || ImageReference.isId(image);
         List<List<NodeId>> groups = new ArrayList<>();
         for (boolean alike : List.of(true, false)) {
             List<Node> nodes = others.stream().filter(node ->
                     platform(view, node.id()).equals(platform(view, asker)) == alike).toList();
             groups.add(managers(nodes));
-            groups.add(ImageReference.hasDigest(image) ? workers(view, nodes, image) : List.of());
+            groups.add(isVerifiable ? workers(view, nodes, image) : List.of());
         }
         return groups;
     }

@@ -127,10 +127,11 @@ public final class DockerImages {
     /// otherwise its id. Empty if this node cannot supply it.
     public Optional<String> offer(String image) throws IOException {
         Optional<String> id = id(image);
-        if (id.isEmpty() || !hasDigest(image)) {
+        if (id.isEmpty() || !hasDigest(pinned(image))) {
             return id;
         }
-        return chain(digestOrWhole(image), id.get()).map(_ -> digestOrWhole(image));
+        String digest = digestOrWhole(pinned(image));
+        return chain(digest, id.get()).map(_ -> digest);
     }
 
     /// Returns the proof that the image with an id has a digest; empty if this node has none.
@@ -196,7 +197,7 @@ public final class DockerImages {
 
     private Optional<EngineAnswer> receive(String image, Optional<TaggedImage> latest,
             Consumer<String> source) throws IOException {
-        String wanted = latest.map(found -> image + "@" + found.id()).orElse(pinned(image));
+        String wanted = latest.map(found -> image + "@" + found.id()).orElse(image);
         if (isCurrent(image, latest)) {
             return Optional.of(new EngineAnswer.Done());
         }
@@ -266,11 +267,12 @@ public final class DockerImages {
     }
 
     /// Loads a missing image that another node saves. `offered` is the digest for an image whose
-    /// name has none, and must come from a manager.
+    /// name has none and is no id, and must come from a manager.
     ///
     /// @throws IOException if the parts break off; the engine then ignores them
-    public EngineAnswer load(String image, String offered, HttpClient.Parts parts)
+    public EngineAnswer load(String wanted, String offered, HttpClient.Parts parts)
             throws IOException {
+        String image = pinned(wanted);
         String digest = hasDigest(image) ? digestOrWhole(image) : offered;
         Optional<String> known = platforms.foreign(digest);
         if (known.isPresent()) {
