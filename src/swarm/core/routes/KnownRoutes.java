@@ -152,8 +152,12 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
         List<String> gone = new ArrayList<>();
         for (var address : now.services()
                 .since(base(change, now).map(NetworkTable::services).orElseGet(SharedMap::empty))) {
-            address.now().ifPresentOrElse(names -> added.put(address.key(), names),
-                    () -> gone.add(address.key()));
+            List<String> names = address.now().orElse(List.of());
+            if (!names.isEmpty()) {
+                added.put(address.key(), names);
+            } else if (!address.before().orElse(List.of()).isEmpty()) {
+                gone.add(address.key());
+            }
         }
         return added.isEmpty() && gone.isEmpty() ? Optional.empty()
                 : Optional.of(new AgentMessage.VirtualIpUpdate(change.key(),
