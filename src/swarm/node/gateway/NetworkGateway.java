@@ -105,9 +105,9 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
             Route.Swarm route, Request original) throws IOException {
         String name = request.path().substring(request.path().lastIndexOf('/') + 1);
         boolean forService = request.value("scope").equals("swarm");
-        if (request.method().equals("GET") && engine.refusalIfHung().isPresent()) {
+        if (engine.refusalIfHung().isPresent()) {
             ApiResponse alone = swarm(manager, request, route);
-            if (alone.status() == 200) {
+            if (alone.status() != 404) {
                 return alone;
             }
         }
