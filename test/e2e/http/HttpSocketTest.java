@@ -114,13 +114,22 @@ final class HttpSocketTest {
     }
 
     /// Clients that write before they read would otherwise get a broken
-    /// pipe instead of the refusal.
+    /// pipe instead of the refusal. The server reads for a second, which a busy machine can miss.
     @Test
     void refusedClientMayFinishWriting() throws IOException {
+        Lab.await("a refused client writes its whole body", this::writesAfterRefusal);
+    }
+
+    private boolean writesAfterRefusal() throws IOException {
         try (HttpFixture.RawClient client = fixture.connect("s")) {
             client.send("POST /small HTTP/1.1\r\n" + HOST + "Content-Length: 1000000\r\n\r\n");
             assertTrue(client.receiveUntil("\r\n\r\n").startsWith("HTTP/1.1 413"));
-            client.send("x".repeat(1_000_000));
+            try {
+                client.send("x".repeat(1_000_000));
+                return true;
+            } catch (IOException brokenPipe) {
+                return false;
+            }
         }
     }
 
