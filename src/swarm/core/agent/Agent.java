@@ -169,7 +169,7 @@ public final class Agent {
             all.addAll(unassigned.problems(machines.all()));
         }
         all.addAll(volumes.problems());
-        all.addAll(routes.tables().problems(session.nodeDownMs()));
+        all.addAll(routes.tables().problems(session.downIfSilentSince()));
         return all;
     }
 

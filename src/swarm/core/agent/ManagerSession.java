@@ -152,8 +152,14 @@ final class ManagerSession {
         return refusal.isPresent() ? NEVER : heardAt + nodeDownMs() + 1;
     }
 
+    /// Returns the time since which a node must have been silent for the leader to have marked it
+    /// down. It counts from the leader's last answer, because without a leader no node is marked.
+    long downIfSilentSince() {
+        return heardAt - nodeDownMs();
+    }
+
     /// Returns after how much silence the leader takes a node for down.
-    long nodeDownMs() {
+    private long nodeDownMs() {
         return NodeTimeouts.nodeDownMs(periodMs);
     }
 

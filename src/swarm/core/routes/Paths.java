@@ -141,9 +141,9 @@ final class Paths {
     }
 
     /// Returns a problem for each node that misses probes although its host is up: it answers ARP,
-    /// or has stayed ready for longer than a dead host would.
-    List<Problem> problems(Peer self, long port, long nodeDownMs) {
-        long downIfBefore = askedAt - nodeDownMs - SILENT * OFTEN_MS;
+    /// or has stayed ready although it has been silent since before `downIfSilentSince`.
+    List<Problem> problems(Peer self, long port, long downIfSilentSince) {
+        long downIfBefore = downIfSilentSince - SILENT * OFTEN_MS;
         return failed.stream().filter(peer ->
                 filtered.contains(peer.node()) || silentSince.get(peer.node()) < downIfBefore)
                 .limit(PROBLEMS_MAX).map(peer -> problem(self, peer, port)).toList();

@@ -301,8 +301,9 @@ public final class Routes {
         paths.restartCounts(_ -> true);
     }
 
-    /// Returns why containers cannot be reached. A silent node is down after `nodeDownMs`.
-    public List<Problem> problems(long nodeDownMs) {
+    /// Returns why containers cannot be reached. A host that had died at `downIfSilentSince`, in
+    /// monotonic ms, would be known as down by now.
+    public List<Problem> problems(long downIfSilentSince) {
         Peer self = known.peers().get(node);
         if (!isNumbered()) {
             return List.of();
@@ -313,7 +314,7 @@ public final class Routes {
                     .withRemedy("For the relay, run its daemon as root, with a Docker engine."));
         }
         return unroutable().map(List::of)
-                .orElseGet(() -> paths.problems(self, known.port(), nodeDownMs));
+                .orElseGet(() -> paths.problems(self, known.port(), downIfSilentSince));
     }
 
     private Optional<Problem> unroutable() {

@@ -92,7 +92,7 @@ class RoutesTest {
     }
 
     private String problems() {
-        return Problem.causes(routes.problems(14_000));
+        return Problem.causes(routes.problems(now - 14_000));
     }
 
     @Test void nodeIsLeftOutAndReportedUntilItHasAnswered() {
