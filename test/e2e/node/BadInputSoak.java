@@ -46,7 +46,8 @@ class BadInputSoak {
         TestEngine.need(ROOT, "mounting a small disk needs root");
         try (Lab lab = Lab.ofProcesses()) {
             Files.createDirectory(lab.state());
-            CommandResult.run("mount", "-t", "tmpfs", "-o", "size=16m,mode=0700", "swarm-test",
+            // A new data key needs room for four segments of the log, and for the other files.
+            CommandResult.run("mount", "-t", "tmpfs", "-o", "size=24m,mode=0700", "swarm-test",
                     lab.state().toString()).ok();
             try {
                 lab.start().init();
