@@ -17,6 +17,11 @@ public record CommandResult(List<String> command, int status, String out, String
     /// killed and the test fails.
     public static CommandResult run(Map<String, String> environment, List<String> command)
             throws IOException {
+        return run(environment, command, TIMEOUT_S);
+    }
+
+    public static CommandResult run(Map<String, String> environment, List<String> command,
+            long timeoutS) throws IOException {
         Path dir = TempDirectory.make("swr");
         Path out = dir.resolve("out");
         Path err = dir.resolve("err");
@@ -27,11 +32,11 @@ public record CommandResult(List<String> command, int status, String out, String
             builder.environment().putAll(environment);
             long begun = System.nanoTime();
             Process process = builder.start();
-            boolean ended = await(process, TIMEOUT_S);
+            boolean ended = await(process, timeoutS);
             long ms = (System.nanoTime() - begun) / 1_000_000;
             if (!ended) {
                 process.destroyForcibly();
-                throw new AssertionError("no end after " + TIMEOUT_S + " s: " + command + "\n"
+                throw new AssertionError("no end after " + timeoutS + " s: " + command + "\n"
                         + text(out) + text(err));
             }
             return new CommandResult(command, process.exitValue(), text(out), text(err), ms);

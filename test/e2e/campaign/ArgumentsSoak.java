@@ -17,6 +17,8 @@ import run.TestPaths;
 class ArgumentsSoak {
     private static final String ROOT = TestPaths.dir().getParent()
             .toString();
+    /// A seed of every world takes minutes of processor time, which other items of a soak share.
+    private static final long TIMEOUT_S = 1_200;
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
@@ -49,6 +51,6 @@ class ArgumentsSoak {
         List<String> command = List.of("make", "--no-print-directory", "-C", ROOT,
                 "-o", "build/tests.stamp", target);
         return CommandResult.run(Map.of("MAKEFLAGS", ""),
-                Stream.concat(command.stream(), Stream.of(args)).toList());
+                Stream.concat(command.stream(), Stream.of(args)).toList(), TIMEOUT_S);
     }
 }
