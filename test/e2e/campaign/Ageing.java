@@ -8,6 +8,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,6 +45,10 @@ final class Ageing {
 
     private final TestCluster cluster;
     private final Lab manager;
+    /// The kernel entries of each node before the work.
+    private final List<List<String>> firstEntries = new ArrayList<>();
+    /// The virtual addresses of removed services, which the nodes keep to refuse their clients.
+    private final List<String> refused = new ArrayList<>();
 
     private Ageing(TestCluster cluster) {
         this.cluster = cluster;
@@ -75,6 +80,7 @@ final class Ageing {
 
     private void age(int clients) throws IOException {
         List<Map<String, Integer>> before = List.of(held(0), held(1));
+        firstEntries.addAll(List.of(kernelEntries(0), kernelEntries(1)));
         awaitRest("at first", before);
         dropClients(clients);
         awaitRest("after the clients", before);
@@ -118,6 +124,8 @@ final class Ageing {
                 return Files.size(runs) > before;
             });
         }
+        refused.add(manager.docker("service", "inspect", "-f",
+                "{{(index .Endpoint.VirtualIPs 0).Addr}}", "crasher").ok().text().split("/")[0]);
         manager.docker("service", "rm", "crasher").ok();
         awaitTasks(NODES);
     }
@@ -152,13 +160,24 @@ final class Ageing {
             });
         } finally {
             System.out.println(when + ", node " + node + " holds " + now);
+            kernelEntries(node).stream().filter(entry -> !firstEntries.get(node).contains(entry))
+                    .forEach(entry -> System.out.println("  new in its kernel: " + entry));
         }
+    }
+
+    private List<String> kernelEntries(int node) throws IOException {
+        return cluster.net().sh(node, KERNEL).lines().filter(entry -> !isRefusal(entry)).toList();
+    }
+
+    private boolean isRefusal(String entry) {
+        return refused.stream().anyMatch(address -> entry.startsWith(address + " dev ")
+                || entry.contains(" " + address + "/32 ") && entry.endsWith("-REFUSE"));
     }
 
     private Map<String, Integer> held(int node) throws IOException {
         Lab lab = cluster.node(node);
         Map<String, Integer> held = LeakCampaign.held(lab);
-        held.put("kernel entries", (int) cluster.net().sh(node, KERNEL).lines().count());
+        held.put("kernel entries", kernelEntries(node).size());
         held.put("containers",
                 (int) cluster.engine(node).docker("ps", "-aq").ok().text().lines().count());
         held.put(STATE, Integer.valueOf(lab.shell("du -sk " + lab.state() + " | cut -f 1").text()));
