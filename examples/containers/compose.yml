@@ -15,12 +15,7 @@ services:
     build: {context: ../.., dockerfile: examples/containers/Dockerfile}
     hostname: node1
     networks: {default: {ipv4_address: 192.0.2.11}}
-    ports:
-      - 127.0.0.1:8081:8080
-      # The usual ports of courses. Remove the line of one that the laptop already uses.
-      - 127.0.0.1:80:80
-      - 127.0.0.1:8000:8000
-      - 127.0.0.1:8080:8080
+    ports: ["127.0.0.1:8081:8080"]
     volumes: ["node1:/disk", "shared:/shared", ".:/laptop"]
   node2:
     <<: *node
@@ -46,6 +41,33 @@ services:
     networks: {default: {ipv4_address: 192.0.2.15}}
     ports: ["127.0.0.1:8085:8080"]
     volumes: ["node5:/disk", "shared:/shared", ".:/laptop"]
+
+  # Forwards the usual ports of courses to node1. It starts last, so that the nodes run even if the
+  # laptop already uses one of these ports.
+  ports:
+    image: swarm-class-node
+    pull_policy: never
+    ports:
+      - 127.0.0.1:80:80
+      - 127.0.0.1:8000:8000
+      - 127.0.0.1:8080:8080
+    depends_on:
+      node1: &booted {condition: service_healthy}
+      node2: *booted
+      node3: *booted
+      node4: *booted
+      node5: *booted
+    cap_add: [NET_ADMIN]
+    sysctls: {net.ipv4.ip_forward: 1}
+    init: true
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        iptables -t nat -A PREROUTING -p tcp -j DNAT --to 192.0.2.11
+        iptables -t nat -A POSTROUTING -j MASQUERADE
+        exec sleep infinity
+    healthcheck: {disable: true}
 
 networks:
   default:

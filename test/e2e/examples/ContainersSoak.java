@@ -61,6 +61,7 @@ class ContainersSoak {
             checkDownload(build("DOCKER_BUILDKIT=0", "Successfully built"));
             checkHealthInterval();
             copyTheTutorialsAddress();
+            startWithPortInUse();
             play();
             laptop.run("docker compose down --rmi all").ok();
             laptop.switchToVersion2();
@@ -106,6 +107,17 @@ class ContainersSoak {
         String token = on(1, "docker swarm join-token -q worker").ok().text();
         on(5, "docker swarm join --token " + token + " 192.168.99.100").ok();
         assertFalse(on(1, "swarm status").ok().out().contains("does not have the address"));
+        type("docker compose down -v");
+    }
+
+    /// Another project of the student has port 8000.
+    private void startWithPortInUse() throws IOException {
+        String other = laptop.run("docker run -d -p 127.0.0.1:8000:8000 --entrypoint sleep "
+                + "swarm-class-node 1d").ok().text();
+        CommandResult start = laptop.run("docker compose up --wait");
+        assertTrue(start.status() != 0 && start.err().contains("127.0.0.1:8000"), start.err());
+        on(1, "form-swarm").ok();
+        laptop.run("docker rm -f " + other).ok();
         type("docker compose down -v");
     }
 
@@ -271,9 +283,9 @@ class ContainersSoak {
     private double usedMib() throws IOException {
         List<String> rows =
                 laptop.run("docker stats --no-stream --format {{.MemUsage}}").ok().lines();
-        assertEquals(NODES, rows.size());
-        return rows.stream().mapToDouble(row -> Double.parseDouble(row.split("[MG]iB")[0])
-                * (row.matches("[\\d.]+GiB.*") ? 1_024 : 1)).sum();
+        assertEquals(NODES + 1, rows.size(), "the nodes, and the container of the ports");
+        return rows.stream().mapToDouble(row -> Double.parseDouble(row.split("[KMG]iB")[0])
+                * Math.pow(1_024, "KMG".indexOf(row.charAt(row.indexOf("iB") - 1)) - 1)).sum();
     }
 
     /// Version 2 lacks that controller if the machine uses it in version 1.
