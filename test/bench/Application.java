@@ -23,6 +23,7 @@ enum Application {
     SENTINEL("Valkey Sentinel", fetched("valkey-server"), "db", "watch"),
     NGINX("nginx", Path.of("/usr/sbin/nginx")),
     TRAEFIK("Traefik", fetched("traefik")),
+    LBSWARM("Traefik with lbswarm", fetched("traefik")),
     POSTGRES("PostgreSQL", postgres()),
     MONGO("MongoDB", fetched("mongodb").resolveSibling("mongod"), "mongo");
 
@@ -65,7 +66,11 @@ enum Application {
     }
 
     boolean isInstalled() {
-        return Files.exists(program) && (this != TRAEFIK || NGINX.isInstalled());
+        return Files.exists(program) && (!isTraefik() || NGINX.isInstalled());
+    }
+
+    private boolean isTraefik() {
+        return this == TRAEFIK || this == LBSWARM;
     }
 
     /// Returns the arguments of the client with a command.
@@ -154,10 +159,10 @@ enum Application {
 
     private String web(Setting setting, String mode) {
         String labels = this == NGINX ? ", labels: [swarm.resolve=always]"
-                : ", labels: [traefik.enable=true, "
+                : ", labels: [traefik.enable=true, proxy=" + this + ", "
                 + "'traefik.http.routers.web.rule=PathPrefix(`/`)', "
                 + "traefik.http.services.web.loadbalancer.server.port=80, "
-                + "traefik.swarm.lbswarm=" + setting.isOurs() + "]";
+                + "traefik.swarm.lbswarm=" + (this == LBSWARM && setting.isOurs()) + "]";
         // At `/next` the connection ends, so that a virtual address leads to the next server.
         String server = "server { location / { return 200; } "
                 + "location /next { keepalive_timeout 0; return 200 $$hostname; } }";
@@ -168,8 +173,9 @@ enum Application {
 
     private String proxy(Setting setting) {
         String deploy = on(0) + "endpoint_mode: dnsrr";
-        if (this == TRAEFIK) {
+        if (isTraefik()) {
             return service("proxy", "exec " + program + " --entrypoints.web.address=:80 "
+                    + "'--providers.swarm.constraints=Label(`proxy`,`" + this + "`)' "
                     + "--providers.swarm.exposedByDefault=false",
                     setting.api().replace("unix://", "") + ":/var/run/docker.sock", deploy, "");
         }

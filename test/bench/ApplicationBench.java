@@ -3,55 +3,86 @@ package bench;
 import bench.ApplicationTour.Event;
 import bench.ApplicationTour.Outcome;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The [ApplicationTour] on our swarm and then on Docker's, as one table.
+/// The [ApplicationTour] on our swarm and on Docker's in turn, as one table of medians.
 final class ApplicationBench {
     /// The rows of swarm-performance(7).
     private static final List<Application> MEASURED = List.of(Application.ETCD, Application.CLUSTER,
-            Application.SENTINEL, Application.NGINX, Application.TRAEFIK);
+            Application.SENTINEL, Application.NGINX, Application.TRAEFIK, Application.LBSWARM);
+    /// A restart is not compared: Docker's ends the containers, and ours does not.
+    private static final List<Event> COMPARED =
+            List.of(Event.UPDATE, Event.DRAIN, Event.LOSS, Event.POWER);
 
-    private ApplicationBench() { }
+    private final List<Application> wanted;
+    private final List<Event> events;
+    /// The outcomes of each round.
+    private final List<Map<Application, Map<Event, Outcome>>> ours = new ArrayList<>();
+    private final List<Map<Application, Map<Event, Outcome>>> dockers = new ArrayList<>();
 
-    static String run(RunSize size) throws IOException {
-        List<Application> wanted = size == RunSize.FULL ? MEASURED : List.of(Application.NGINX);
-        List<Event> events =
-                size == RunSize.FULL ? List.of(Event.values()) : List.of(Event.RESTART);
-        List<Application> present = wanted.stream().filter(Application::isInstalled).toList();
-        Map<Application, Map<Event, Outcome>> ours;
-        try (Installation installed = Installation.make();
-                ApplicationTour tour = new ApplicationTour(Optional.of(installed), present)) {
-            ours = tour.play(events);
+    private ApplicationBench(RunSize size) {
+        wanted = size == RunSize.FULL ? MEASURED : List.of(Application.NGINX);
+        events = size == RunSize.FULL ? COMPARED : List.of(Event.UPDATE);
+    }
+
+    static String run(long rounds, RunSize size) throws IOException {
+        ApplicationBench bench = new ApplicationBench(size);
+        try (Installation installed = Installation.make()) {
+            for (int round = 0; round < rounds; round++) {
+                bench.ours.add(bench.play(Optional.of(installed)));
+                bench.dockers.add(bench.play(Optional.empty()));
+            }
         }
-        Map<Application, Map<Event, Outcome>> dockers;
-        try (ApplicationTour tour = new ApplicationTour(Optional.empty(), present)) {
-            dockers = tour.play(events);
+        return "the longest gap in s, medians of " + rounds + " rounds in turn; "
+                + "a * for each round in which it has stayed broken\n" + bench.table();
+    }
+
+    private Map<Application, Map<Event, Outcome>> play(Optional<Installation> installed)
+            throws IOException {
+        System.out.println(installed.isPresent() ? "on swarm" : "on Docker");
+        try (ApplicationTour tour = new ApplicationTour(installed,
+                wanted.stream().filter(Application::isInstalled).toList())) {
+            return tour.play(events);
         }
-        StringBuilder table =
-                new StringBuilder("the longest gap in s (failed writes); * has stayed broken\n");
-        table.append(row("", events.stream().map(event -> event.name().toLowerCase(Locale.ROOT))));
+    }
+
+    private String table() {
+        StringBuilder table = new StringBuilder(
+                row("", events.stream().map(event -> event.name().toLowerCase(Locale.ROOT))));
         for (Application application : wanted) {
-            if (present.contains(application)) {
-                table.append(row(application.title + ", swarm", cells(ours.get(application))));
-                table.append(row(application.title + ", Docker", cells(dockers.get(application))));
-            } else {
+            if (!application.isInstalled()) {
                 table.append("  " + application.title + " is skipped; see test/run/needs.sh\n");
+                continue;
+            }
+            table.append(row(application.title + ", swarm", cells(ours, application)));
+            // Docker runs it without that label, only so that both have the same work.
+            if (application != Application.LBSWARM) {
+                table.append(row(application.title + ", Docker", cells(dockers, application)));
             }
         }
         return table.toString();
     }
 
-    private static Stream<String> cells(Map<Event, Outcome> outcomes) {
-        return outcomes.values().stream().map(outcome -> String.format(Locale.ROOT, "%s%.1f (%d)",
-                outcome.harm().isPresent() ? "*" : "", outcome.gapSeconds(), outcome.failures()));
+    private Stream<String> cells(List<Map<Application, Map<Event, Outcome>>> rounds,
+            Application application) {
+        return events.stream().map(event ->
+                cell(rounds.stream().map(round -> round.get(application).get(event)).toList()));
+    }
+
+    private static String cell(List<Outcome> outcomes) {
+        Samples gaps = new Samples();
+        outcomes.forEach(outcome -> gaps.add(outcome.gapSeconds()));
+        long harmed = outcomes.stream().filter(outcome -> outcome.harm().isPresent()).count();
+        return String.format(Locale.ROOT, "%s%.1f", "*".repeat((int) harmed), gaps.median());
     }
 
     private static String row(String title, Stream<String> cells) {
-        return cells.map("%13s"::formatted).reduce("  %-24s".formatted(title), String::concat)
+        return cells.map("%10s"::formatted).reduce("  %-30s".formatted(title), String::concat)
                 + "\n";
     }
 }

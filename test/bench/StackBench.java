@@ -48,7 +48,7 @@ final class StackBench {
             return ManyHosts.run(form.word().equals("hosts-10") ? 10 : 20, rounds, size);
         }
         if (form.word().equals("applications")) {
-            return ApplicationBench.run(size);
+            return ApplicationBench.run(rounds, size);
         }
         StackBench bench = new StackBench(size);
         try (Installation installed = Installation.make()) {
@@ -62,7 +62,7 @@ final class StackBench {
         }
         return "on Docker " + bench.version + ", s, medians of " + rounds + " rounds in turn\n"
                 + bench.table() + (size == RunSize.FULL ? ""
-                        : ManyHosts.run(HOSTS, 1, size) + ApplicationBench.run(size));
+                        : ManyHosts.run(HOSTS, 1, size) + ApplicationBench.run(1, size));
     }
 
     private void measure(String form, Installation installed) throws IOException {

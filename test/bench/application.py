@@ -308,7 +308,7 @@ def run(kind):
 
 
 KINDS = {"etcd": Etcd, "cluster": Cluster, "sentinel": Sentinel, "nginx": Proxy, "traefik": Proxy,
-         "postgres": Postgres, "mongo": Mongo}
+         "lbswarm": Proxy, "postgres": Postgres, "mongo": Mongo}
 if sys.argv[2] == "run":
     run(KINDS[sys.argv[1]])
 else:
