@@ -248,10 +248,10 @@ public final class Agent {
     private void dispatch(AgentMessage.ToAgent message, long now, List<AgentOutput> out) {
         switch (message) {
             case AgentMessage.Session granted -> {
+                routes.onSession(session.downIfSilentSince());
                 session.granted(granted, now);
                 reporter.resendAll();
                 volumes.resend();
-                routes.onSession();
                 hasFullSet = false;
                 assignments.onSession();
                 out.add(new AgentOutput.Event(

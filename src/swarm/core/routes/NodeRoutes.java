@@ -50,8 +50,9 @@ public final class NodeRoutes {
         return routes;
     }
 
-    /// Drops what belongs to the previous session.
-    public void onSession() {
+    /// Drops what belongs to the previous session. Its argument is that of [Routes#problems].
+    public void onSession(long downIfSilentSince) {
+        routes.onSession(downIfSilentSince);
         confirmations.clear();
         routed.clear();
     }

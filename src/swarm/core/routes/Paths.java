@@ -131,6 +131,12 @@ final class Paths {
                 .toList();
     }
 
+    /// Restarts the counts of the nodes that are not reported yet, because a new leader gives
+    /// each node its whole time again.
+    void onSession(long downIfSilentSince) {
+        restartCounts(peer -> !hasOutlived(peer, downIfSilentSince));
+    }
+
     void setFiltered(List<NodeId> nodes) {
         filteredBefore = filtered;
         filtered = nodes;
@@ -143,10 +149,14 @@ final class Paths {
     /// Returns a problem for each node that misses probes although its host is up: it answers ARP,
     /// or has stayed ready although it has been silent since before `downIfSilentSince`.
     List<Problem> problems(Peer self, long port, long downIfSilentSince) {
-        long downIfBefore = downIfSilentSince - SILENT * OFTEN_MS;
         return failed.stream().filter(peer ->
-                filtered.contains(peer.node()) || silentSince.get(peer.node()) < downIfBefore)
+                filtered.contains(peer.node()) || hasOutlived(peer, downIfSilentSince))
                 .limit(PROBLEMS_MAX).map(peer -> problem(self, peer, port)).toList();
+    }
+
+    private boolean hasOutlived(Peer peer, long downIfSilentSince) {
+        return silentSince.getOrDefault(peer.node(), Long.MAX_VALUE)
+                < downIfSilentSince - SILENT * OFTEN_MS;
     }
 
     private Problem problem(Peer self, Peer peer, long port) {

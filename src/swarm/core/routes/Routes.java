@@ -301,6 +301,10 @@ public final class Routes {
         paths.restartCounts(_ -> true);
     }
 
+    void onSession(long downIfSilentSince) {
+        paths.onSession(downIfSilentSince);
+    }
+
     /// Returns why containers cannot be reached. A host that had died at `downIfSilentSince`, in
     /// monotonic ms, would be known as down by now.
     public List<Problem> problems(long downIfSilentSince) {

@@ -20,6 +20,8 @@ import swarm.core.routes.RouteOutput;
 class TunnelProblemTest extends SteppedAgent {
     private static final long HEARTBEAT_MS = 4_000;
     private static final long TICK_MS = 250;
+    private static final String BLAMED =
+            "cannot reach the containers on node2: no answer from 10.77.0.2 on 4789/udp";
 
     @BeforeEach
     void routesToSilentNode() {
@@ -38,8 +40,7 @@ class TunnelProblemTest extends SteppedAgent {
     @Test
     void tunnelIsBlamedWhileTheLeaderKeepsTheNodeReady() {
         assertEquals("", firstProblem(14_000, true));
-        assertEquals("cannot reach the containers on node2: no answer from 10.77.0.2 on 4789/udp",
-                firstProblem(8_000, true));
+        assertEquals(BLAMED, firstProblem(8_000, true));
     }
 
     /// A leader still answers for some seconds after the other managers have died.
@@ -48,6 +49,22 @@ class TunnelProblemTest extends SteppedAgent {
         assertEquals("", firstProblem(6_000, true));
         assertEquals("", firstProblem(60_000, false));
         assertEquals("", firstProblem(14_000, true), "the next leader needs its time too");
+    }
+
+    /// A new leader waits for each node as if it had just heard it.
+    @Test
+    void tunnelIsNotBlamedBeforeANewLeaderHasWaitedForTheNode() {
+        assertEquals("", firstProblem(11_000, false));
+        fromLeader(new AgentMessage.Session("s", new NodeId("n1"), HEARTBEAT_MS));
+        assertEquals("", firstProblem(14_000, true));
+        assertEquals(BLAMED, firstProblem(8_000, true));
+    }
+
+    @Test
+    void closedPortStaysReportedThroughAnElection() {
+        assertEquals(BLAMED, firstProblem(22_000, true));
+        fromLeader(new AgentMessage.Session("s", new NodeId("n1"), HEARTBEAT_MS));
+        assertEquals(BLAMED, firstProblem(TICK_MS, true));
     }
 
     private void fromLeader(AgentMessage.ToAgent message) {
