@@ -66,8 +66,8 @@ services:
       - |
         iptables -t nat -A PREROUTING -p tcp -j DNAT --to 192.0.2.11
         iptables -t nat -A POSTROUTING -j MASQUERADE
+        touch /run/booted
         exec sleep infinity
-    healthcheck: {disable: true}
 
 networks:
   default:
