@@ -249,6 +249,8 @@ def stream(host, port):
 def fill(host, count):
     for number in range(int(count)):
         with socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK) as connection:
+            # The last socket on this port may outlast its close for a moment.
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             connection.bind(("", 1024 + number // 100))
             connection.connect_ex((host, 1024 + number % 100))
 
