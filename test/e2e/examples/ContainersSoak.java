@@ -40,6 +40,9 @@ class ContainersSoak {
                 ports: ["80:80", "8080:80", "9000:80"]
             END
             """.formatted(SERVER);
+    /// The service may have an ended task too, on the node that was killed.
+    private static final String CLIENTS_LAST_LINE = "sh -c 'docker service logs --raw --tail 1 "
+            + "$(docker service ps -q -f desired-state=running demo_client)'";
     private static final double IDLE_MIB_MAX = 1_536;
     private static final int NODES = 5;
     private static final int REPLICAS = 2;
@@ -194,8 +197,8 @@ class ContainersSoak {
         String members = on(1, "docker node ls -q").ok().text();
         on(4, "form-swarm").ok();
         assertEquals(members, on(1, "docker node ls -q").ok().text());
-        Lab.await("the client finds the server by its name", () -> on(1,
-                "docker service logs --raw --tail 1 demo_client").text().matches("[0-9a-f]{12}"));
+        Lab.await("the client finds the server by its name",
+                () -> on(1, CLIENTS_LAST_LINE).text().matches("[0-9a-f]{12}"));
         Lab.await("there is no problem", () -> on(1, "swarm status").out().contains("no problems"));
         assertTrue(on(1, "man swarm").ok().out().contains("SYNOPSIS"));
         on(1, "sh -c 'grep -q daemon.aot /proc/$(cat /var/lib/swarm/lock)/maps'").ok();
