@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import run.Recording;
 import run.TestPaths;
+import swarm.Program;
 import swarm.cli.LabEnvironment;
 import swarm.json.Json;
 
@@ -156,7 +157,7 @@ final class IncidentSite implements AutoCloseable {
 
     /// Replaces what differs from run to run.
     private String masked(String text) {
-        String masked = text;
+        String masked = text.replace(Program.VERSION, "VERSION");
         for (Lab lab : cluster.nodes()) {
             masked = masked.replace(lab.dir().toString(), "DIR");
         }
