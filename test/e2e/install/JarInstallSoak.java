@@ -11,6 +11,7 @@ import run.TestPaths;
 class JarInstallSoak {
     /// `newer.jar` differs from `swarm.jar`. Without a temporary directory no class caches are
     /// made, which takes long. `files` prints what any change of the installation would change.
+    /// `leftovers` prints our new temporary files; the checkout may be in /tmp too.
     private static final String HOST = """
             set -eux
             export PATH='%s/bin':$PATH TMPDIR=/nonexistent
@@ -20,8 +21,9 @@ class JarInstallSoak {
             cp swarm.jar newer.jar && touch note && jar --update --file newer.jar note
             main() { systemctl show --property=MainPID --value swarm; }
             files() { find /usr/local -type f -printf '%%p %%i %%s %%T@\\n' | sort; }
+            leftovers() { find /tmp -path '%s' -prune -o -name '*swarm*' -newer note -print; }
             refused() { if "$@" 2> refusal; then exit 1; fi; cat refusal; }
-            """.formatted(JDK, TestPaths.jar());
+            """.formatted(JDK, TestPaths.jar(), InstallSlow.ROOT);
     private static final String INSTALLED = """
             echo SWARM_ENGINE=process > /etc/default/swarm
             java -jar swarm.jar install
@@ -57,11 +59,11 @@ class JarInstallSoak {
             swarm uninstall > removed
             grep -F 'its tasks keep running, and /root/state has its state' removed
             [ -z "$(find /etc/systemd /usr/local -name '*swarm*')" ]
-            [ -z "$(find /tmp -path '%s' -prune -o -name '*swarm*' -newer note -print)" ]
+            [ -z "$(leftovers)" ]
             [ "$task" = "$(cat state/tasks/*/pid)" ]
-            kill -0 "${task%%%% *}"
+            kill -0 "${task%% *}"
             java -jar swarm.jar uninstall | grep -Fx 'swarm is not installed in /usr/local.'
-            """.formatted(InstallSlow.ROOT));
+            """);
     }
 
     @Test
@@ -217,7 +219,7 @@ class JarInstallSoak {
             kill $!
             if wait $!; then exit 1; fi
             [ "$before" = "$(files; main)" ]
-            [ -z "$(find /tmp -name 'swarm*')" ]
+            [ -z "$(leftovers)" ]
             begin
             kill -KILL -$!
             wait $! || true
