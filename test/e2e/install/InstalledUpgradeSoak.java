@@ -66,14 +66,14 @@ class InstalledUpgradeSoak {
         node(2).sh("swarm service create -d --name later --no-resolve-image --replicas 0 busybox");
         type(1, "java -jar old/", old);
         type(2, "java -jar old/", old);
-        type(3, "mkdir bundle", Program.VERSION);
-        type(3, "mkdir old/bundle", old);
+        installBundle(".", Program.VERSION);
+        installBundle("old", old);
         assertEquals(containers, containers());
         node(1).sh("swarm service scale later=0; swarm service rm later");
 
         type(1, "java -jar swarm.jar install", Program.VERSION);
         type(2, "java -jar swarm.jar install", Program.VERSION);
-        type(3, "mkdir bundle", Program.VERSION);
+        installBundle(".", Program.VERSION);
         assertEquals(containers, containers());
 
         assertTrue(load.isAlive());
@@ -137,13 +137,24 @@ class InstalledUpgradeSoak {
         return answers;
     }
 
-    /// Types the page's example that begins with these words. The unit's daemon then has the
-    /// version, and the host is ready for the next one.
+    /// Types the page's example that begins with these words.
     private void type(int number, String beginning, String version) throws IOException {
         String example = DebianHost.find("man/swarm-upgrade.7",
                 "\\.EX\n(\\Q" + beginning.replace("-", "\\-") + "\\E.*?)\n\\.EE");
+        install(number, Document.plain(example), version);
+    }
+
+    /// Types the guide's steps on node3, in the folder that has the bundle of this version.
+    private void installBundle(String folder, String version) throws IOException {
+        String example =
+                DebianHost.find("man/swarm-guide.7", "\\.EX\n(all\\$ mkdir bundle.*?)\n\\.EE");
+        install(3, "cd " + folder + "\n" + Document.plain(example).replace("all$ ", ""), version);
+    }
+
+    /// After the commands the unit's daemon has the version, and the next host may follow.
+    private void install(int number, String commands, String version) throws IOException {
         DebianHost host = node(number);
-        String warnings = host.run(Document.plain(example)).ok().err();
+        String warnings = host.run(commands).ok().err();
         assertEquals("", warnings);
         assertEquals(host.sh("systemctl show --value -p MainPID swarm"),
                 host.sh("cat /var/lib/swarm/lock"));
