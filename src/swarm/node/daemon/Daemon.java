@@ -35,6 +35,8 @@ import swarm.runtime.Time;
 public final class Daemon {
     /// How long a stop waits for requests in progress.
     private static final long STOP_MS = 2_000;
+    /// How long it then waits for the node's threads. The managers expect it back in 30 seconds.
+    private static final long CLOSE_S = 10;
     private static final Path HOSTNAME = Path.of("/proc/sys/kernel/hostname");
     /// The interval at which problems and the counts of floods are logged.
     private static final long LOG_MS = 1_000;
@@ -159,6 +161,7 @@ public final class Daemon {
             announceStop(lifecycle.member());
             lifecycle.transferLeadership();
             server.stop(STOP_MS);
+            Thread.ofPlatform().daemon().name("force-stop").start(this::forceStopIfClosingHangs);
         } catch (OutOfMemoryError e) {
             memory.check(e);
         }
@@ -196,6 +199,20 @@ public final class Daemon {
             log.info("the host shuts down; its tasks will be replaced");
         } else {
             member.get().announceStop();
+        }
+    }
+
+    /// A thread may wait for a program, a disk or an engine that hangs. The next daemon completes
+    /// its work, as after a crash.
+    private void forceStopIfClosingHangs() {
+        try {
+            if (!stopped.await(CLOSE_S, TimeUnit.SECONDS)) {
+                log.info("swarm daemon stopped without waiting any longer for its threads");
+                log.close();
+                Runtime.getRuntime().halt(status);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
