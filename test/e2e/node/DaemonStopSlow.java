@@ -12,6 +12,24 @@ import org.junit.jupiter.api.Test;
 
 /// `daemon --stop` ends the daemon of the state directory, and no other process.
 class DaemonStopSlow {
+    /// Locks the state directory as a daemon does. SIGTERM ends its first thread, but another one
+    /// stays for two seconds, as if it waited for a disk, and then writes the file `ended`.
+    private static final String SLOW_TO_END = """
+            import ctypes, fcntl, os, signal, threading, time
+            def end_later():
+                time.sleep(2)
+                open("ended", "w").close()
+                os._exit(0)
+            signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+            lock = open("lock", "w")
+            fcntl.lockf(lock, fcntl.LOCK_EX)
+            print(os.getpid(), file=lock, flush=True)
+            print(flush=True)
+            signal.sigwait([signal.SIGTERM])
+            threading.Thread(target=end_later).start()
+            ctypes.CDLL(None).pthread_exit(None)
+            """;
+
     @Test
     void stopReturnsWhenTheDaemonHasEndedAndItsTasksRunOn() throws IOException {
         try (Lab lab = Lab.ofProcesses()) {
@@ -30,6 +48,22 @@ class DaemonStopSlow {
                     .endsWith("swarm daemon stopped"));
             lab.start();
             assertEquals(tasks, lab.taskPids());
+        }
+    }
+
+    @Test
+    void stopWaitsUntilTheLastThreadHasReleasedTheLock() throws IOException {
+        try (Lab lab = Lab.ofProcesses()) {
+            Process daemon = new ProcessBuilder("python3", "-c", SLOW_TO_END)
+                    .directory(Files.createDirectories(lab.state()).toFile()).start();
+            try {
+                assertEquals('\n', daemon.getInputStream().read());
+                assertEquals("The daemon of " + lab.state() + " has stopped.",
+                        lab.swarm("daemon", "--stop").ok().text());
+                assertTrue(Files.exists(lab.state().resolve("ended")));
+            } finally {
+                daemon.destroyForcibly();
+            }
         }
     }
 

@@ -123,15 +123,23 @@ final class DaemonLauncher {
             }
             ProcessHandle daemon = named.get();
             daemon.destroy();
-            // A process without a command has ended, even if its parent has not waited for it.
-            if (!Time.poll(Time.now() + STOP_MS, POLL_MS,
-                    () -> daemon.info().command().isEmpty())) {
+            if (!Time.poll(Time.now() + STOP_MS, POLL_MS, () -> hasEnded(daemon, state))) {
                 throw CommandException.of("cannot stop the daemon: process " + daemon.pid()
                         + " does not end; end it with `kill -KILL " + daemon.pid() + "`");
             }
             return "The daemon of " + state + " has stopped.";
         } catch (IOException failed) {
             throw CommandException.of("stop the daemon in " + state, failed);
+        }
+    }
+
+    /// The command is gone with the first thread, even if the parent has not waited for it. The
+    /// lock is gone with the last thread, which may wait for a disk that hangs.
+    private static boolean hasEnded(ProcessHandle daemon, Path state) {
+        try {
+            return daemon.info().command().isEmpty() && !locks(daemon, state);
+        } catch (IOException directoryRemoved) {
+            return true;
         }
     }
 
