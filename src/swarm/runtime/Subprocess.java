@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,10 @@ public final class Subprocess {
     /// One thread runs nearly all programs. A caller that finds no idle server starts another, so a
     /// program that hangs delays no other.
     private static final Queue<ForkServer> IDLE = new ArrayBlockingQueue<>(1);
+    /// The servers whose programs have not ended yet. Its lock also guards `ending`.
+    private static final Set<ForkServer> BUSY = new HashSet<>();
+    /// Set by `killAll`, and never unset.
+    private static boolean ending;
 
     private Subprocess() { }
 
@@ -67,6 +73,15 @@ public final class Subprocess {
         return BlockingCalls.run("program", () -> findAndRun(input, timeoutS, program, arguments));
     }
 
+    /// Kills the programs that run, and refuses new ones, because this process is about to end.
+    /// Otherwise one that hangs could go on later, and undo the work of the next daemon.
+    public static void killAll() {
+        synchronized (BUSY) {
+            ending = true;
+            BUSY.forEach(ForkServer::kill);
+        }
+    }
+
     private static Result findAndRun(String input, long timeoutS, String program,
             String... arguments) throws IOException {
         List<String> words = new ArrayList<>(List.of(file(program)));
@@ -84,6 +99,7 @@ public final class Subprocess {
         Path program = Path.of(words.getFirst()).getFileName();
         Optional<Result> result = Optional.empty();
         try {
+            markBusy(server);
             result = server.run(input, words).get(timeoutS, TimeUnit.SECONDS);
             return result;
         } catch (TimeoutException e) {
@@ -100,9 +116,21 @@ public final class Subprocess {
             Thread.currentThread().interrupt();
             throw new IOException(program + " was interrupted", e);
         } finally {
+            synchronized (BUSY) {
+                BUSY.remove(server);
+            }
             if (result.isEmpty() || !IDLE.offer(server)) {
                 server.close();
             }
+        }
+    }
+
+    private static void markBusy(ForkServer server) throws IOException {
+        synchronized (BUSY) {
+            if (ending) {
+                throw new IOException("the daemon is stopping");
+            }
+            BUSY.add(server);
         }
     }
 }

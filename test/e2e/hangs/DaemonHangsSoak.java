@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import e2e.Lab;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -25,12 +26,13 @@ class DaemonHangsSoak {
             site.blockPrograms("ip");
             site.swarm("network create -d overlay front").ok();
             site.create("waits", "--replicas 3 --network front -p 8080:80 busybox:lab sleep 1d");
-            String findOldest = "pgrep -of $PWD/bin0/ip";
-            Lab.await("node1 runs ip", () -> site.sh(findOldest).status() == 0);
-            String hanging = site.sh(findOldest).ok().text();
+            String findIp = "pgrep -f $PWD/bin0/ip";
+            Lab.await("node1 runs ip", () -> site.sh(findIp).status() == 0);
 
             assertEquals(0, site.cluster.node(0).stop());
-            assertEquals(hanging, site.sh(findOldest).text(), "the stop has outlasted the program");
+            Lab.await("the daemon has not waited for ip",
+                    () -> Files.readString(site.log(0)).contains("stopped without waiting"));
+            Lab.await("no ip is left behind", () -> site.sh(findIp).status() != 0);
             site.cluster.start(0);
             site.releasePrograms();
 

@@ -27,6 +27,7 @@ import swarm.node.membership.NodeContext;
 import swarm.runtime.Deadline;
 import swarm.runtime.EventLog;
 import swarm.runtime.Journal;
+import swarm.runtime.Subprocess;
 import swarm.runtime.Time;
 
 /// The daemon, in the foreground. It opens the state directory, the socket and the engine, resumes
@@ -202,13 +203,14 @@ public final class Daemon {
         }
     }
 
-    /// A thread may wait for a program, a disk or an engine that hangs. The next daemon completes
-    /// its work, as after a crash.
+    /// A thread may wait for a program that hangs. The next daemon completes its work, as after a
+    /// crash.
     private void forceStopIfClosingHangs() {
         try {
             if (!stopped.await(CLOSE_S, TimeUnit.SECONDS)) {
                 log.info("swarm daemon stopped without waiting any longer for its threads");
                 log.close();
+                Subprocess.killAll();
                 Runtime.getRuntime().halt(status);
             }
         } catch (InterruptedException e) {
