@@ -3,6 +3,7 @@ package sim.oracles;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -111,7 +112,8 @@ public final class ClusterOracle {
 
     /// Checks that a task's state never goes back within a run, that its desired state never goes
     /// back, that it keeps its node, and that a removed task does not return. The
-    /// number of tasks in a place has a bound, however often nodes come and go.
+    /// number of tasks in a place has a bound, however often nodes come and go. Each update may add
+    /// one task to it, whose removal a silent node has yet to confirm.
     private void checkTasks(View now) {
         if (now.index() <= checkedIndex) {
             return;
@@ -120,9 +122,13 @@ public final class ClusterOracle {
         NetworkOracle.checkAddresses(now);
         HashMap<TaskId, Task> present = HashMap.newHashMap(tasks.size());
         HashMap<List<?>, Integer> slots = HashMap.newHashMap(tasks.size());
+        HashSet<List<?>> updates = new HashSet<>();
         for (Task task : now.tasks()) {
-            int inSlot = slots.merge(List.of(task.serviceId(),
-                    task.slot() > 0 ? task.slot() : task.nodeId()), 1, Integer::sum);
+            List<?> place =
+                    List.of(task.serviceId(), task.slot() > 0 ? task.slot() : task.nodeId());
+            boolean leftByUpdate = task.desiredState() == TaskState.REMOVE
+                    && !task.state().terminal() && updates.add(List.of(place, task.specVersion()));
+            int inSlot = slots.merge(place, leftByUpdate ? 0 : 1, Integer::sum);
             Violation.unless(inSlot <= SLOT_TASKS_MAX_BUSY,
                     () -> "too many tasks in " + slot(task) + " of " + task.serviceName());
             present.put(task.id(), task);
