@@ -113,6 +113,7 @@ public final class Subprocess {
             throw new IOException("cannot read the output of " + program + ": "
                     + e.getCause().getMessage(), e.getCause());
         } catch (InterruptedException e) {
+            server.kill();
             Thread.currentThread().interrupt();
             throw new IOException(program + " was interrupted", e);
         } finally {

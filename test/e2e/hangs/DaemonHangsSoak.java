@@ -6,6 +6,7 @@ import e2e.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,22 @@ class DaemonHangsSoak {
             site.awaitContainers("waits", 3);
             site.awaitContainers("stays", 1);
             assertEquals(before, site.containers(0, "stays"));
+        }
+    }
+
+    /// The program would go on later, and remove the rules of the next daemon.
+    @Test void stopKillsAProgramThatHangsAfterALeave() throws IOException {
+        try (HangSite site = new HangSite()) {
+            site.create("web", "--constraint node.hostname==node1 -p 8080:80 busybox:lab sleep 1d");
+            site.awaitContainers("web", 1);
+            site.blockPrograms("iptables-restore");
+            Thread.ofPlatform().start(
+                    new FutureTask<>(() -> site.cluster.node(2).swarm("leave", "--force")));
+            String findProgram = "pgrep -f $PWD/bin2/iptables-restore";
+            Lab.await("node3 removes its rules", () -> site.sh(findProgram).status() == 0);
+
+            assertEquals(0, site.cluster.node(2).stop());
+            Lab.await("no program is left behind", () -> site.sh(findProgram).status() != 0);
         }
     }
 }

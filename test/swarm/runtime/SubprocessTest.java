@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import e2e.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,19 @@ class SubprocessTest {
                 each.info().commandLine().orElse("").endsWith("sleep 100")).toList()) {
             child.onExit().get(60, TimeUnit.SECONDS);
         }
+    }
+
+    @Test void programIsKilledIfItsCallerIsInterrupted() throws Exception {
+        Thread caller = Thread.ofPlatform().start(() ->
+                assertThrows(IOException.class, () -> Subprocess.run("", 600, "sleep", "600")));
+        Lab.await("the program runs", () -> isRunning("sleep 600"));
+        caller.interrupt();
+        Lab.await("the program has ended", () -> !isRunning("sleep 600"));
+    }
+
+    private static boolean isRunning(String command) {
+        return ProcessHandle.current().descendants()
+                .anyMatch(each -> each.info().commandLine().orElse("").endsWith(command));
     }
 
     @Test void argumentsAndInputAreText() throws IOException {

@@ -210,8 +210,7 @@ public final class Daemon {
             if (!stopped.await(CLOSE_S, TimeUnit.SECONDS)) {
                 log.info("swarm daemon stopped without waiting any longer for its threads");
                 log.close();
-                Subprocess.killAll();
-                Runtime.getRuntime().halt(status);
+                halt();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -223,11 +222,17 @@ public final class Daemon {
             over.countDown();
             try {
                 stopped.await();
-                Runtime.getRuntime().halt(status);
+                halt();
             } catch (InterruptedException e) {
                 log.info("interrupted while stopping");
             }
         }));
+    }
+
+    /// Even after an orderly stop, a request may still wait for a program.
+    private void halt() {
+        Subprocess.killAll();
+        Runtime.getRuntime().halt(status);
     }
 
     /// Stops the daemon if a platform thread fails, because the whole daemon needs its work; a
