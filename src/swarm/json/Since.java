@@ -18,9 +18,9 @@ import java.lang.annotation.Target;
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD, ElementType.TYPE})
 public @interface Since {
     /// The number of this release. It is increased with the first change after a publication.
-    int RELEASE = 12;
+    int RELEASE = 13;
     /// The oldest release that may run in one swarm with this one. Files of all releases are read.
-    int OLDEST_PEER = 11;
+    int OLDEST_PEER = 12;
 
     /// The number of the release.
     int value();

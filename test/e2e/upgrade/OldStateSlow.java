@@ -35,6 +35,8 @@ class OldStateSlow {
     private static final String LOGGED_PASSPHRASE = "grüße aus 0.11.0";
     private static final String ADDRESSES = "83f91c3b-addresses";
     private static final String ADDRESSES_PASSPHRASE = "grüße aus 0.12.0";
+    private static final String NAMES = "8f0529d6-names";
+    private static final String NAMES_PASSPHRASE = "grüße aus 0.13.0";
     static final Path GOLDEN = TestPaths.dir().resolve("golden/state");
 
     @Test
@@ -166,6 +168,21 @@ class OldStateSlow {
     @Test
     void exportOfTheTwelfthReleaseIsImported() throws IOException {
         assertImported(ADDRESSES, ADDRESSES_PASSPHRASE);
+    }
+
+    @Test
+    void killedNodeOfTheThirteenthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(NAMES);
+    }
+
+    @Test
+    void backupOfTheThirteenthReleaseIsRestored() throws IOException {
+        assertRestored(NAMES, NAMES_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheThirteenthReleaseIsImported() throws IOException {
+        assertImported(NAMES, NAMES_PASSPHRASE);
     }
 
     static void assertImported(String recorded, String passphrase) throws IOException {

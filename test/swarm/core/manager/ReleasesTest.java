@@ -156,10 +156,10 @@ class ReleasesTest {
                         Node.Availability.ACTIVE)))), ApiResponse.empty(200)));
         assertEquals("[, ]", inspected(leader, 2));
         long token = 10;
-        for (String version : List.of("0.12.0", Program.VERSION)) {
+        for (String version : List.of("0.13.0", Program.VERSION)) {
             leader.step(new ManagerInput.FromAgent(new AgentId(worker.id(), version), "",
                     new AgentMessage.Register(worker.description(), version)));
-            assertEquals(version.equals("0.12.0") ? "[0.12.0, " + Program.VERSION + "]" : "[, ]",
+            assertEquals(version.equals("0.13.0") ? "[0.13.0, " + Program.VERSION + "]" : "[, ]",
                     inspected(leader, token++));
         }
         assertEquals(1, leader.manager.committed().release(), "an old manager may still join");
