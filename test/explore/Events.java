@@ -122,9 +122,6 @@ final class Events {
                     w.slot = w.slot.onDelayOver();
                     w.ledger.delayed = false;
                 });
-        add(Kind.TIME, "the task has run for 30 s",
-                w -> w.own.hasHome() && w.current.is(Stage.RUNNING) && w.reports(w.current.node()),
-                w -> w.current = w.current.at(Stage.STABLE));
         Predicate<World> awaitsHome = w -> w.home() != null && !w.homeWaitOver
                 && (w.own.data() == Data.LOCAL || w.other.data() == Data.LOCAL);
         Predicate<World> homeIsVacant = w -> !w.home().equals(w.current.node());
@@ -156,7 +153,6 @@ final class Events {
 
     private void commands() {
         turn(Kind.UPDATE, "update", new Turn.Update(World.OTHER));
-        turn(Kind.ROLLBACK, "roll back", new Turn.Rollback(World.OTHER));
         add(Kind.UPDATE, "the update is taken back", w -> w.slot.changesVersion(),
                 w -> w.slot = w.slot.onTurn(new Turn.None()));
         add(Kind.REBALANCE, "the rebalance is taken back",
@@ -236,8 +232,6 @@ final class Events {
             w.slot = w.slot.onMove(node);
             w.homeWaitOver = false;
             w.ledger.rows = node;
-            w.ledger.rowsBeforeUpdate = null;
-            w.ledger.written = List.of();
             w.ledger.moved = true;
         });
         if (node.text().equals("node1")) {

@@ -1,6 +1,5 @@
 package explore;
 
-import java.util.List;
 import swarm.core.model.NodeId;
 
 /// The user's account of the programs and volumes, which the [Promises] keep. The planner never
@@ -17,10 +16,6 @@ final class Ledger {
     boolean delayed;
     /// The node whose volume has the rows that the user expects; null before the first write.
     NodeId rows;
-    /// The node of the rows if the last update has excluded it; otherwise null.
-    NodeId rowsBeforeUpdate;
-    /// The nodes whose volumes were written since the last move.
-    List<NodeId> written = List.of();
     /// Whether the operator has moved the slot since the current program started.
     boolean moved;
 
@@ -33,8 +28,6 @@ final class Ledger {
         failures = from.failures;
         delayed = from.delayed;
         rows = from.rows;
-        rowsBeforeUpdate = from.rowsBeforeUpdate;
-        written = from.written;
         moved = from.moved;
     }
 }

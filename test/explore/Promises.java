@@ -2,9 +2,7 @@ package explore;
 
 import explore.Container.Program;
 import explore.Ledger.Work;
-import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy.Condition;
 import swarm.core.model.SlotRoles;
@@ -103,15 +101,8 @@ final class Promises {
     private void openVolume(NodeId node, Policy policy, Program result) {
         assumeWritten(current);
         check(findsRowsOrMayLeave(node, policy), "a program starts on an empty volume");
-        NodeId former = ledger.rowsBeforeUpdate;
-        if (isRollingBack() && former != null && !isBarred(former, policy)) {
-            check(former.equals(ledger.rows), "a rollback does not return to the data");
-        }
-        if (result == Program.ALIVE) {
-            TreeSet<NodeId> written = new TreeSet<>(ledger.written);
-            written.add(node);
-            ledger.written = List.copyOf(written);
-            ledger.rows = ledger.rows == null ? node : ledger.rows;
+        if (result == Program.ALIVE && ledger.rows == null) {
+            ledger.rows = node;
         }
     }
 
@@ -191,6 +182,9 @@ final class Promises {
     /// Returns whether the manual ends the current program, with or without a successor.
     private boolean mustLeaveNode() {
         NodeState state = world.state(current.node());
+        if (own.data() == Data.PINNED && isAway() && !ledger.moved && mayBeInterrupted()) {
+            return true;
+        }
         if (state.isLost()) {
             return state == NodeState.GONE && own.runsOnce();
         }
@@ -205,7 +199,7 @@ final class Promises {
 
     private void checkSuccessor() {
         NodeState state = world.state(current.node());
-        boolean misplaced = isMovedAway() || mayBeInterrupted() && (isExcluded() || isAway());
+        boolean misplaced = isMovedAway() || mayBeInterrupted() && isExcluded();
         boolean displaced = state.isLost() || state.isDrained() && !setup.job();
         boolean asked = candidate.isNew() || world.slot.hasTurn() && mayBeInterrupted();
         if (hasSucceeded(candidate)) {
@@ -263,8 +257,6 @@ final class Promises {
             check(hasUpdateFailed(), "an update fails without a fault of its version");
         }
         if (!next.version().equals(World.OWN)) {
-            boolean excluded = home != null && world.other.excludes(home) && !own.excludes(home);
-            ledger.rowsBeforeUpdate = excluded ? home : null;
             begin(isCancelled() ? Work.DUE : ledger.otherWork);
         }
         if (!world.wanted && Objects.equals(home, world.home())) {
@@ -293,13 +285,11 @@ final class Promises {
             assumeWritten(current);
             return;
         }
-        if (!(isRollingBack() && home.equals(ledger.rowsBeforeUpdate))) {
-            boolean stable = current.is(Stage.STABLE) || setup.job() && hasSucceeded(current);
-            check(stable && home.equals(current.node()), "the data is left for an untested volume");
-            boolean couldReturn = world.state(ledger.rows) == NodeState.UP && mayBeInterrupted();
-            check(findsRowsOrMayLeave(home, own) || !couldReturn && !ledger.moved,
-                    "the data is left although its node is back");
-        }
+        check(home.equals(current.node()) && !current.is(Stage.REJECTED),
+                "the data is left for a node that has not run the program");
+        check(own.data() == Data.LOCAL || !mayBeInterrupted() && !ledger.moved,
+                "the data is left although no label allows that");
+        check(!ledger.moved || findsRowsOrMayLeave(home, own), "a move is forgotten");
         ledger.rows = home;
         ledger.moved = false;
     }
@@ -313,10 +303,8 @@ final class Promises {
             check(candidate.exists(), "a drain prepares no successor");
         }
         check(!current.isNew(), "a replica would restart in another version");
-        for (NodeId node : ledger.written) {
-            check(world.slot.home().filter(home -> home.node().equals(node)
-                    || home.visited().contains(node)).isPresent(), "nothing names a used volume");
-        }
+        check(!current.is(Stage.RUNNING) || !isAway() || ledger.moved,
+                "a program runs away from its home");
         if (current.isAlive() && candidate.isAlive() && setup.first().hasData() && own.hasData()
                 && world.policy(candidate).hasData()) {
             check(setup.startFirst(), "two writers are both wanted");
@@ -405,9 +393,5 @@ final class Promises {
 
     private boolean mayBeInterrupted() {
         return !own.runsOnce() && !setup.job() && !setup.global();
-    }
-
-    private boolean isRollingBack() {
-        return world.slot.turn() instanceof Turn.Rollback;
     }
 }

@@ -135,22 +135,28 @@ class SlotStoriesTest {
     }
 
     @Test
-    void localSlotReturnsHomeOnlyWithinThirtySeconds() {
-        awayFromHome().then("node1 is back").expect(V1, Wait.NONE);
-        awayFromHome().then("the task has run for 30 s").expect("v1 on node2", Wait.NONE)
-                .then("node1 is back").expect("v1 on node2", Wait.NONE);
-    }
-
-    private static Story awayFromHome() {
-        return running("local").then("node1 is down", "node1 stays down").expect(V1, Wait.FOR_HOME)
-                .then("the wait for the home ends").expect("v1 on node2", Wait.NONE);
+    void nodeThatALabelLetsASlotMoveToIsItsHomeAtOnce() {
+        afterTheWait().expect("v1 on node2", Wait.NONE)
+                .then("node1 is back", CRASH, DELAY_ENDS).expect("v1 on node2", Wait.NONE);
     }
 
     @Test
-    void rollbackUndoesTheMoveOfItsUpdate() {
-        running("local").then("the other version excludes node1", "update").untilStart()
-                .then("the task has run for 30 s").expect("v2 on node2", Wait.NONE)
-                .then("roll back").expect("v3 on node1", Wait.NONE);
+    void startThatFailsElsewhereKeepsTheHome() {
+        afterTheWait().then("the candidate is started, and cannot start", "node1 is back")
+                .then(DELAY_ENDS).expect(V1, Wait.NONE);
+    }
+
+    private static Story afterTheWait() {
+        return running("local").then("node1 is down", "node1 stays down").expect(V1, Wait.FOR_HOME)
+                .then("the wait for the home ends");
+    }
+
+    @Test
+    void updateThatExcludesTheHomeMovesOnlyALabelledSlot() {
+        running("local").then("the other version excludes node1", "update")
+                .expect("v2 on node2", Wait.NONE);
+        running("pinned").then("the other version excludes node1", "update")
+                .expect(V1, Wait.FOR_HOME);
     }
 
     @Test

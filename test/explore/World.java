@@ -85,8 +85,7 @@ final class World {
     Object[] parts() {
         return new Object[] {slot, own, other, current, candidate, former, leftovers, states,
                 wanted, held, homeWaitOver, ledger.work, ledger.otherWork, ledger.failures,
-                ledger.delayed, ledger.rows, ledger.rowsBeforeUpdate, ledger.written, ledger.moved,
-                dropped};
+                ledger.delayed, ledger.rows, ledger.moved, dropped};
     }
 
     List<NodeId> nodes() {

@@ -52,6 +52,7 @@ final class StatusJson {
                 .with("RunningTasks", count.runningTasks())
                 .with("CompletedTasks", count.completedTasks())
                 .with("UpdateState", json.obj("UpdateStatus").str("State"))
-                .with("TasksByNode", json.obj("TasksByNode"));
+                .with("TasksByNode", json.obj("TasksByNode"))
+                .with("TiedTo", Json.arr(service.tiedTo()));
     }
 }

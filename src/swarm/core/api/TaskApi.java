@@ -102,8 +102,14 @@ final class TaskApi {
     }
 
     /// Returns the status with the task's most urgent problem. Only the last of these is stored.
+    /// The error of a task that waits for its data has the remedy too, because Docker's clients
+    /// show nothing else.
     static TaskStatus shownStatus(View view, Task task) {
         TaskStatus status = task.status();
+        if (task.has(Problem.Kind.DATA_AWAITED) && task.wanted()) {
+            Problem awaited = storedProblem(view, task).orElseThrow();
+            return status.withErr(awaited.text()).explainedBy(awaited);
+        }
         return engineError(view, task).or(() -> dataInUse(view, task))
                 .or(() -> oldData(view, task)).map(status::withProblem)
                 .or(() -> storedProblem(view, task).map(status::explainedBy)).orElse(status);
@@ -126,6 +132,11 @@ final class TaskApi {
     }
 
     private static Optional<Problem> storedProblem(View view, Task task) {
+        if (task.couldNotStart()) {
+            return ShownTask.slot(view, task).filter(slot -> slot.isPinned(task))
+                    .flatMap(slot -> new DataRemedies(task, slot.record(), view).unstartable())
+                    .or(task::problem);
+        }
         if (!task.has(Problem.Kind.DATA_AWAITED)) {
             return task.problem();
         }

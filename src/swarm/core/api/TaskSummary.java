@@ -76,8 +76,8 @@ final class TaskSummary {
         Optional<Deployment> deployment = service.updatePaused() || service.isRolledBack()
                 ? Optional.of(deployments.of(service, tasks)) : Optional.empty();
         return new ServiceSummary(service.key(), spec(service.spec()), update, service.jobStatus(),
-                counts, byNode(tasks), doneSlots(service, tasks), lostSlots, errors, waits(others),
-                deployment);
+                counts, byNode(tasks), SlotApi.tiedTo(service, tasks, view),
+                doneSlots(service, tasks), lostSlots, errors, waits(others), deployment);
     }
 
     private List<ServiceSummary.Waiting> waits(List<Task> tasks) {

@@ -113,7 +113,7 @@ public final class Migration implements ControlLoop {
     private static List<Change> convert(Slot place, View view) {
         SlotState old = SlotState.of(view.service(place.service()).orElseThrow(), place, view);
         SlotRoles roles = new DerivedRoles(old.service(), old.tasks(), old.record(), view).roles();
-        SlotState slot = old.withRoles(roles).withRecord(old.record().withoutOldRestarts());
+        SlotState slot = old.withRoles(roles).withRecord(old.record().withoutOldFacts());
         List<Change> changes = new ArrayList<>(slot.save().stream().toList());
         for (Task task : slot.withoutRole()) {
             changes.add(new Change.TaskUpdate(task.withDesired(TaskState.SHUTDOWN)));

@@ -15,10 +15,14 @@ public record DataWait(String text, long ms) {
     private static final DataWait SHARED = new DataWait("30s", 30_000);
     public static final DataWait FOREVER = new DataWait("forever", Long.MAX_VALUE);
 
-    /// Returns the wait of a service. Earlier releases stored any value; an invalid one is ignored.
+    /// Returns the wait of a service. For local data it matters only if [Storage#mayBeLeft].
     public static DataWait of(ServiceSpec spec, Storage storage) {
-        return Optional.ofNullable(spec.labels().get(LABEL)).flatMap(DataWait::parse)
-                .orElse(storage == Storage.SHARED ? SHARED : LOCAL);
+        return ofLabel(spec).orElse(storage == Storage.SHARED ? SHARED : LOCAL);
+    }
+
+    /// Earlier releases stored any value; an invalid one is ignored.
+    static Optional<DataWait> ofLabel(ServiceSpec spec) {
+        return Optional.ofNullable(spec.labels().get(LABEL)).flatMap(DataWait::parse);
     }
 
     /// Parses a duration such as `1m30s`, or `forever`. Empty if the text is neither.

@@ -74,15 +74,17 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
                     dataPath, problems, catchingUp);
         }
 
-        /// Returns this report with the values of `last` for all that the node cannot know,
-        /// because its engine does not answer.
+        /// Returns this report with the values of `last` for all that the node cannot know: the
+        /// mounts that it has lost, and its engine while that does not answer.
         public Description orLastKnown(Description last) {
             if (engine.error.isEmpty()) {
-                return this;
+                return new Description(hostname, platform, resources,
+                        engine.withMounts(engine.mounts.after(last.engine.mounts)), tlsInfo, causes,
+                        stopping, dataPath, problems, catchingUp);
             }
             Description host = platform.equals(EMPTY.platform) ? last : this;
             Engine known = new Engine(last.engine.engineVersion, last.engine.labels,
-                    last.engine.plugins, engine.error, last.engine.subnets);
+                    last.engine.plugins, engine.error, last.engine.subnets, last.engine.mounts);
             return new Description(hostname, host.platform, host.resources, known, tlsInfo, causes,
                     stopping, dataPath, problems, catchingUp);
         }
@@ -92,7 +94,13 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
     /// it can. `subnets` are those of the machine's interfaces, without the swarm's own networks.
     public record Engine(String engineVersion, SortedMap<String, String> labels,
             List<Plugin> plugins, @JsonName("Trouble") @Internal String error,
-            @Since(2) @Internal List<String> subnets) {
+            @Since(2) @Internal List<String> subnets, @Since(13) @Internal MountTable mounts) {
+        /// An engine whose machine has no network file systems.
+        public Engine(String engineVersion, SortedMap<String, String> labels, List<Plugin> plugins,
+                String error, List<String> subnets) {
+            this(engineVersion, labels, plugins, error, subnets, MountTable.EMPTY);
+        }
+
         /// An engine that can be used.
         public Engine(String engineVersion, SortedMap<String, String> labels,
                 List<Plugin> plugins) {
@@ -102,6 +110,10 @@ public record Node(@JsonName("ID") NodeId id, Version version, Instant createdAt
         /// Returns an engine that cannot be used, with the reason.
         public static Engine in(String problem) {
             return new Engine("", new TreeMap<>(), List.of(), problem, List.of());
+        }
+
+        public Engine withMounts(MountTable next) {
+            return new Engine(engineVersion, labels, plugins, error, subnets, next);
         }
     }
 

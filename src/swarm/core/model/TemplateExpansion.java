@@ -35,6 +35,13 @@ public sealed interface TemplateExpansion {
         return expanded(task.spec().container(), data(task, node, hostname, platform));
     }
 
+    /// Returns the mounts of a task on a node; none if a template is invalid.
+    static List<Mount> mounts(Task task, Node node) {
+        Node.Description host = node.description();
+        return of(task, node.id(), host.hostname(), host.platform()) instanceof Expanded(var spec)
+                ? spec.mounts() : List.of();
+    }
+
     /// Returns the fields that the templates of a task on a node can refer to.
     static Json.Obj data(Task task, NodeId node, String hostname, Placement.Platform platform) {
         return data(object("ID", task.serviceId().text(), "Name", task.serviceName()),

@@ -11,13 +11,15 @@ import swarm.core.model.UpdateProgress;
 import swarm.core.slots.SlotState;
 import swarm.core.slots.SlotTimers;
 
-/// Stores whether a slot with local data has waited for its home for the service's [DataWait].
+/// Stores whether a slot that may leave its local data has waited for its home for the service's
+/// [DataWait].
 ///
 /// The time counts while the home is down, and while it cannot take or start a task that the slot
 /// needs. It begins again with each sign that the home is coming back.
 record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
     static SlotState apply(SlotState slot, SlotTimers timers) {
-        Optional<Node> home = slot.record().home().flatMap(slot.view()::node);
+        Optional<Node> home = slot.record().home()
+                .filter(_ -> Storage.mayBeLeft(slot.service().spec())).flatMap(slot.view()::node);
         HomeWait waited = home.isEmpty() ? HomeWait.NOT_OVER
                 : new HomeWaiter(slot, home.get(), timers).next();
         return slot.withRoles(slot.roles().withHome(slot.roles().home().withWaited(waited)));

@@ -15,6 +15,7 @@ import swarm.json.WriteEmpty;
 /// size does not grow with the tasks. The first members are part of `/services?status=true`.
 ///
 /// - `tasksByNode`: the number of running tasks on each node that is not down.
+/// - `tiedTo`: the nodes with local data, for which the service's slots would wait.
 /// - `doneSlots`: the number of slots whose task has succeeded and is not meant to restart yet.
 /// - `lostSlots`: the number of a global service's missing tasks whose node or engine is down. That
 ///   is a problem of the node, so the next two members leave them out.
@@ -25,6 +26,7 @@ import swarm.json.WriteEmpty;
 public record ServiceSummary(@JsonName("ID") String id, Spec spec,
         Optional<UpdateStatus> updateStatus, Optional<Service.JobStatus> jobStatus,
         Counts serviceStatus, @WriteEmpty SortedMap<String, Long> tasksByNode,
+        List<String> tiedTo,
         @WriteEmpty long doneSlots, long lostSlots, @WriteEmpty List<TaskError> tasks,
         List<Waiting> waits, Optional<Deployment> deployment) {
 

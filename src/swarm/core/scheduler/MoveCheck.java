@@ -3,6 +3,7 @@ package swarm.core.scheduler;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Slot;
@@ -58,8 +59,12 @@ public final class MoveCheck {
 
     /// Returns the word in a command for a node besides `present` that the slot can move to.
     public Optional<String> otherNode(NodeId present) {
+        return otherNode(node -> !node.equals(present));
+    }
+
+    Optional<String> otherNode(Predicate<NodeId> wanted) {
         return slot.view().nodes().stream()
-                .filter(node -> !node.id().equals(present) && node.schedulable())
+                .filter(node -> wanted.test(node.id()) && node.schedulable())
                 .sorted(Comparator.comparing(node -> node.description().hostname()))
                 .filter(node -> refusal(node).isEmpty()).findFirst().map(slot.view()::nameOrId);
     }

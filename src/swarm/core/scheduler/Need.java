@@ -15,10 +15,8 @@ import swarm.core.store.View;
 record Need(Kind kind, String of) implements Comparable<Need> {
     /// Any node is added, changed or removed.
     static final Need NODES = new Need(Kind.NODES, "");
-    /// The swarm's settings change.
-    static final Need SETTINGS = new Need(Kind.SETTINGS, "");
 
-    enum Kind { NODES, SETTINGS, NODE, ROOM, SERVICE, SLOT, ADDRESS, VOLUME }
+    enum Kind { NODES, NODE, ROOM, SERVICE, SLOT, ADDRESS, VOLUME }
 
     /// This node changes, or one of its tasks stops.
     static Need node(NodeId node) {

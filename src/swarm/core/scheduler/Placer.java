@@ -7,12 +7,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.store.Change;
+import swarm.core.volumes.VolumeDrivers;
 
 /// Gives a pending task its node. The [Scheduler] calls [#place] for one task after another.
 ///
@@ -57,7 +59,13 @@ final class Placer {
     }
 
     /// Gives the task its node and its addresses. The node counts it at once, for the next choice.
+    /// A task that would get the wrong volume there ends as REJECTED.
     Optional<Refusal> assign(Task task, NodeInfo node, Batch batch) {
+        Optional<Problem> rejection = VolumeDrivers.rejection(task, node.node(), batch.view);
+        if (rejection.isPresent()) {
+            reject(task.withNode(node.node().id()), rejection.get(), batch);
+            return Optional.empty();
+        }
         Optional<List<TaskNetwork>> networks = batch.addresses.attach(task, node.node().id());
         if (networks.isEmpty()) {
             dropRanking();
@@ -73,6 +81,12 @@ final class Placer {
         batch.changes.add(Change.TaskUpdate.assigned(assigned));
         batch.claimVolumes(task, node.node());
         return Optional.empty();
+    }
+
+    private void reject(Task task, Problem problem, Batch batch) {
+        dropRanking();
+        TaskStatus status = TaskStatus.of(batch.moment.wallClock(), TaskState.REJECTED, "rejected");
+        batch.changes.add(new Change.TaskUpdate(task.withStatus(status.withProblem(problem))));
     }
 
     /// Must be called when anything but [#place] changes a node or its counts.

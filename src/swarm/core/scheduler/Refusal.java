@@ -21,8 +21,8 @@ record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
         this(err, needs, Optional.empty());
     }
 
-    static Refusal awaits(NodeId node, Problem problem, List<Need> needs) {
-        return new Refusal(problem.cause(), needs, Optional.of(new Pin(node, problem)));
+    static Refusal awaits(NodeId node, Problem problem) {
+        return new Refusal(problem.cause(), List.of(), Optional.of(new Pin(node, problem)));
     }
 
     /// Returns the task's status with this reason.

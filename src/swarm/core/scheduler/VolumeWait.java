@@ -2,10 +2,12 @@ package swarm.core.scheduler;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
 import swarm.core.model.Problem;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
@@ -29,15 +31,37 @@ record VolumeWait(VolumeChoice choice, View view) {
         String data = SlotRecord.describe(host(node),
                 VolumeUse.of(task).stream().map(VolumeUse::name).toList());
         Problem problem = Problem.Kind.DATA_AWAITED.about(host(node), "waiting for data on " + data
-                + ": " + obstacle + "; the slot is pinned");
-        MoveCheck check = new MoveCheck(SlotState.of(choice.service(), Slot.of(task), view),
-                other -> nodes.get(other.id()));
-        String away = canBeMoved() ? check.otherNode(node.id()).map(this::move).orElse(unpin())
-                : unpin();
+                + ": " + obstacle);
+        Optional<String> other = canBeMoved() ? otherNode(nodes, node) : Optional.empty();
         String toUse = node.spec().availability() == Node.Availability.ACTIVE ? problem.remedy()
                 : "Run `swarm node update --availability active " + view.nameOrId(node) + "`.";
         return problem.withRemedy(
-                toUse + " To run elsewhere, without the data, run " + away + ".");
+                toUse + " " + Phrases.waysOut(SlotRecord.name(task), other));
+    }
+
+    /// A task that may be a second server has found its volume in use.
+    Problem forRival(SortedMap<NodeId, NodeInfo> nodes) {
+        VolumeChoice.Rival rival = choice.rivals().getFirst();
+        Node node = rival.copy().node();
+        Task other = rival.writer();
+        String replaces = other.serviceId().equals(choice.task().serviceId()) ? ""
+                : "If it replaces " + other.serviceName() + ", run `swarm service rm "
+                        + other.serviceName() + "`. ";
+        String apart = otherNode(nodes, node).filter(_ -> canBeMoved())
+                .map(word -> " To give it a volume of its own, run " + move(word) + ".").orElse("");
+        String cause = "waiting for a choice: " + SlotRecord.name(other) + " writes to volume "
+                + rival.copy().name() + " on " + host(node)
+                + ", and a second server there could damage the files";
+        return Problem.Kind.DATA_AWAITED.about(host(node), cause).withRemedy(replaces
+                + "If both are to use these files, run " + command(node) + "." + apart
+                + " If the data does not matter, run " + unpin() + ".");
+    }
+
+    /// Returns a node besides this one that would take the task, and has no writer like it.
+    private Optional<String> otherNode(SortedMap<NodeId, NodeInfo> nodes, Node present) {
+        SlotState slot = SlotState.of(choice.service(), Slot.of(choice.task()), view);
+        return new MoveCheck(slot, other -> nodes.get(other.id())).otherNode(
+                other -> !other.equals(present.id()) && !choice.taken().contains(other));
     }
 
     /// Several nodes have the task's volumes, or no free node has them all.
@@ -68,8 +92,7 @@ record VolumeWait(VolumeChoice choice, View view) {
     }
 
     private String unpin() {
-        return "`swarm service update --label-add " + Storage.LABEL + "=" + Storage.NONE.word()
-                + " " + choice.task().serviceName() + "`";
+        return Phrases.labelling(choice.task().serviceName(), Storage.NONE);
     }
 
     private String command(Node node) {

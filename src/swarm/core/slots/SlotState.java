@@ -45,8 +45,7 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     /// no reason for a change: they are left out of it while a manager may run version 0.11. They
     /// need none, because each task that gains or loses a role changes the record.
     public Optional<Change> save() {
-        SlotRecord next = record.home().isPresent() ? record
-                : record.withoutHome(service.id()).withHolder(Optional.empty());
+        SlotRecord next = record.home().isPresent() ? record : record.withoutHome(service.id());
         next = next.withRoles(rolesAreEvident(next) ? Optional.empty() : Optional.of(roles));
         Optional<SlotRecord> stored = view.slotRecord(record.key());
         if (next.isEmpty()) {
@@ -235,6 +234,11 @@ public record SlotState(Service service, Slot slot, List<Task> tasks, SlotRecord
     /// Returns the node with a task's local data; empty if its slot has never run.
     public Optional<NodeId> home(Task task) {
         return record.home().filter(_ -> storage(task) == Storage.LOCAL && record.belongsTo(task));
+    }
+
+    /// Returns whether a task has local data, for whose node the slot waits without a limit.
+    public boolean isPinned(Task task) {
+        return storage(task) == Storage.LOCAL && !Storage.mayBeLeft(service.spec());
     }
 
     /// Returns whether a task has a home and another node.

@@ -66,12 +66,11 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
 
     /// As after `service move`, the slot does not wait for its task on the former node.
     private static SlotRoles moved(SlotRoles roles) {
-        return roles.withHome(new SlotRoles.HomeState(true, Optional.empty(), Optional.empty(),
-                SlotRoles.HomeWait.NOT_OVER));
+        return roles.withHome(SlotRoles.HomeState.of(true, Optional.empty()));
     }
 
     /// The labels pass on, because constraints would otherwise keep the slots from their homes. A
-    /// host with volumes is ready at once, or the tasks that only prefer them would go elsewhere.
+    /// host with volumes is ready at once, or the tasks that may leave them would go elsewhere.
     private Node successor(Node former, Node self) {
         Node.Description known = former.description();
         Node.State state = volumes.isEmpty() ? self.status().state() : Node.State.READY;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.model.GenericResource;
+import swarm.core.model.MountTable;
 import swarm.core.model.Node;
 import swarm.core.model.Phrases;
 import swarm.core.model.Placement;
@@ -19,11 +20,11 @@ final class EngineInfo {
 
     private EngineInfo() { }
 
-    /// Returns the description; `subnets` are those of the machine. Refuses an engine that is in a
-    /// Docker swarm, in whatever state (active, pending, locked, error): it would run the tasks of
-    /// two swarms.
+    /// Returns the description; `subnets` and `mounts` are those of the machine. Refuses an engine
+    /// that is in a Docker swarm, in whatever state (active, pending, locked, error): it would run
+    /// the tasks of two swarms.
     static EngineAnswer described(Json.Obj info, String address, List<String> subnets,
-            String boot) {
+            MountTable mounts, String boot) {
         String state = info.obj("Swarm").str("LocalNodeState");
         if (!state.isEmpty() && !state.equals("inactive")) {
             return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "the engine at " + address
@@ -38,7 +39,7 @@ final class EngineInfo {
                         info.arr("GenericResources").stream().map(Json::asObj)
                                 .map(EngineInfo::resource).toList()),
                 new Node.Engine(info.str("ServerVersion"), labels(info.arr("Labels")),
-                        plugins(info.obj("Plugins")), "", subnets), boot);
+                        plugins(info.obj("Plugins")), "", subnets, mounts), boot);
     }
 
     private static GenericResource resource(Json.Obj said) {

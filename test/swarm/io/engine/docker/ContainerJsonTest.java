@@ -20,6 +20,7 @@ import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.GenericResource;
 import swarm.core.model.HostSettings;
+import swarm.core.model.MountTable;
 import swarm.core.model.PortConfig;
 import swarm.core.model.TaskSpec;
 import swarm.io.engine.FileAccess;
@@ -148,7 +149,8 @@ class ContainerJsonTest {
                      "Authorization": null, "Log": ["syslog", "json-file"]},
                  "Swarm": {"LocalNodeState": "inactive"}}""").asObj();
         EngineAnswer.Described described =
-                (EngineAnswer.Described) EngineInfo.described(info, "unix:///x", List.of(), "");
+                (EngineAnswer.Described) EngineInfo.described(info, "unix:///x", List.of(),
+                        MountTable.EMPTY, "");
         assertEquals(4_000_000_000L, described.resources().nanoCpus());
         assertEquals(List.of(GenericResource.of("gpu", "a"), GenericResource.of("ssd", 3)),
                 described.resources().genericResources());
@@ -157,7 +159,8 @@ class ContainerJsonTest {
                 described.engine().plugins().stream().map(p -> p.type() + " " + p.name()).toList()
                 .toString());
         assertTrue(EngineInfo.described(info.with("Swarm", Json.obj().with("LocalNodeState",
-                "active")), "unix:///x", List.of(), "") instanceof EngineAnswer.Failed);
+                "active")), "unix:///x", List.of(), MountTable.EMPTY, "")
+                instanceof EngineAnswer.Failed);
     }
 
     @Test void swapIsGivenBesideTheMemoryLimit() throws JsonException {

@@ -1,0 +1,91 @@
+package swarm.core.model;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import swarm.json.Since;
+
+/// The network file systems of a node's machine, by their mount points. A path on one is on a
+/// *share*. The table also has the local file systems that cover a part of a share.
+///
+/// A node reports what its kernel has now. The leader keeps what it has known before, so that the
+/// empty directory of a failed mount is not taken for a local one.
+@Since(13)
+public record MountTable(SortedMap<String, Entry> entries) {
+    public static final MountTable EMPTY = new MountTable(new TreeMap<>());
+    /// The most entries of a table. A path on a further share counts as local, and its task stays.
+    public static final int ENTRIES_MAX = 256;
+
+    public enum State {
+        MOUNTED,
+        /// The kernel mounts a file system at the first access. Its type is unknown until then.
+        AUTOMOUNT,
+        /// A share was mounted here, and no longer is.
+        MISSING,
+        LOCAL
+    }
+
+    /// `export` is the share's directory on its server; empty if it is unknown. The server's name
+    /// is left out, because the nodes of a cluster file system often name different ones.
+    public record Entry(State state, String export) {
+        /// Returns whether a task finds the files of `other` here.
+        public boolean provides(Entry other) {
+            boolean mayBeSame =
+                    export.isEmpty() || other.export.isEmpty() || export.equals(other.export);
+            return isUsable() && mayBeSame;
+        }
+
+        private boolean isUsable() {
+            return state == State.MOUNTED || state == State.AUTOMOUNT;
+        }
+    }
+
+    /// Returns the share of a path, with that path's own directory as the export.
+    public Optional<Entry> shareOf(String path) {
+        String plain = withoutSpareSlashes(path);
+        if (plain.contains("/..")) {
+            return Optional.empty();
+        }
+        return mountPointOf(plain).map(point -> below(entries.get(point), point, plain))
+                .filter(entry -> entry.state != State.LOCAL);
+    }
+
+    private static Entry below(Entry entry, String point, String path) {
+        return entry.export.isEmpty() ? entry : new Entry(entry.state,
+                withoutSpareSlashes("/" + entry.export + path.substring(point.length())));
+    }
+
+    private static String withoutSpareSlashes(String path) {
+        return path.replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
+    }
+
+    /// Returns the longest mount point that is the path, or one of its parents.
+    public Optional<String> mountPointOf(String path) {
+        for (String up = path; up.startsWith("/"); up = up.substring(0, up.lastIndexOf('/'))) {
+            if (entries.containsKey(up)) {
+                return Optional.of(up);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Returns this report with what the `last` table knows beyond it. An idle automount stays what
+    /// it was while it was mounted. Any other share that is not reported is missing.
+    MountTable after(MountTable last) {
+        TreeMap<String, Entry> all = new TreeMap<>(entries);
+        last.entries.forEach((point, known) -> {
+            if (!all.containsKey(point) && all.size() >= ENTRIES_MAX) {
+                return;
+            }
+            boolean isIdle = mountPointOf(point).map(entries::get)
+                    .filter(now -> now.state == State.AUTOMOUNT).isPresent();
+            if (isIdle) {
+                all.put(point, known.state == State.MISSING
+                        ? new Entry(State.AUTOMOUNT, known.export) : known);
+            } else if (known.state != State.LOCAL) {
+                all.putIfAbsent(point, new Entry(State.MISSING, known.export));
+            }
+        });
+        return new MountTable(all);
+    }
+}
