@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs swarm over ssh, and forms a swarm with pinned volumes. The hosts need Java 25 and a Docker
+# Installs swarm over ssh, and forms a swarm. The hosts need Java 25 and a Docker
 # engine. They must admit you as root, or as a user whose sudo asks for no password. Their firewalls
 # must admit 2377/tcp on managers, and 4789/udp between all hosts.
 #
@@ -55,7 +55,7 @@ for host; do
     # Without systemd, nothing has started the daemon of a member after a reboot.
     on "$host" "if $member && ! swarm status >/dev/null 2>&1; then swarm init; fi"
 done
-on "$first" "$member || swarm init --advertise-addr $address --pin-volumes >/dev/null"
+on "$first" "$member || swarm init --advertise-addr $address >/dev/null"
 shift
 role=worker
 [ $# -lt 2 ] || role=manager

@@ -54,9 +54,6 @@ final class ApplicationTour implements AutoCloseable {
     /// Returns the outcomes of the events by application.
     Map<Application, Map<Event, Outcome>> play(List<Event> events) throws IOException {
         hosts.form(Application.HOSTS);
-        if (hosts.isOurs()) {
-            hosts.daemon(0).swarm("update", "--pin-volumes").ok();
-        }
         for (int host = 0; host < Application.HOSTS; host++) {
             hosts.docker(0, "node update --label-add host=" + host + " " + id(host));
         }

@@ -66,7 +66,7 @@ final class RolloutEvents {
     /// Returns the service after its first tasks have failed, or have served.
     Rollout first() {
         Rollout.NODES.forEach(node -> leader.node(node.text()));
-        leader.configure(0, false);
+        leader.configure(0);
         leader.service("app", specOf(setup.contains("never-worked") ? "crashes1" : "good1"));
         Rollout world = new Rollout(setup, leader.view);
         for (NodeId node : Rollout.NODES) {

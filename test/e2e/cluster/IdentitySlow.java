@@ -26,7 +26,7 @@ class IdentitySlow {
             IdentitySoak.copyState(cluster.node(1), clone);
             clone.start("--hostname", "clone");
             Lab.await("the clone is refused",
-                    () -> TestCluster.info(clone).str("Error").contains("has pinned volumes"));
+                    () -> TestCluster.info(clone).str("Error").contains("has the data of tasks"));
             assertTrue(clone.swarm("status").out().contains(".jar leave --force"));
 
             clone.swarm("leave").ok();

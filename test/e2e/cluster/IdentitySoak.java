@@ -168,7 +168,7 @@ class IdentitySoak {
             worker.killWithTasks();
             worker.start(onMachine("third"), "--hostname", "third");
             Lab.await("it counts as a clone",
-                    () -> TestCluster.info(worker).str("Error").contains("has pinned volumes"));
+                    () -> TestCluster.info(worker).str("Error").contains("has the data of tasks"));
             runFirstRemedy(worker);
             Lab.await("the task runs without a restart", () -> runningTasks(worker) == 1);
         }

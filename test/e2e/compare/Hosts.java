@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import run.TestPaths;
 import swarm.json.Json;
 
 /// Hosts whose containers end with their engines. They form Docker's swarms until
@@ -46,8 +47,13 @@ final class Hosts implements AutoCloseable {
     }
 
     void startDaemons() throws IOException {
+        startDaemons(TestPaths.jar());
+    }
+
+    void startDaemons(String jar) throws IOException {
         for (int host = 0; host < count; host++) {
             daemons.add(Lab.ofContainers(engines.host(host)));
+            daemon(host).install(jar);
             startDaemon(host);
         }
     }

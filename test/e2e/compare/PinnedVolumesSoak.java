@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Three managers with `--pin-volumes` and a database each are maintained in turn.
+/// Three managers with a database each are maintained in turn.
 class PinnedVolumesSoak {
     /// Outlasts `swarm.data-wait`, and the 30 seconds after which a moved task has its slot.
     private static final Duration AWAY = Duration.ofSeconds(40);
@@ -18,7 +18,7 @@ class PinnedVolumesSoak {
     @Test void databasesKeepTheirRowsThroughMaintenanceAndAMoveBack() throws IOException {
         try (Hosts hosts = new Hosts()) {
             hosts.startDaemons();
-            hosts.daemon(0).swarm("init", "--pin-volumes", "--advertise-addr", hosts.address(0),
+            hosts.daemon(0).swarm("init", "--advertise-addr", hosts.address(0),
                     "--dispatcher-heartbeat", "1s").ok();
             hosts.join("manager");
             try {
@@ -85,7 +85,7 @@ class PinnedVolumesSoak {
         Lab.await("it has written", () -> rows(hosts, home, "new").equals("first"));
         hosts.docker("node update --availability drain " + Hosts.name(home));
         Lab.await("the slot waits",
-                () -> hosts.docker("service ps --no-trunc new").contains("the slot is pinned"));
+                () -> hosts.docker("service ps --no-trunc new").contains("waiting for data on"));
         Lab.await("the host is empty", () -> hosts.engine(home, "ps -q").isEmpty());
         hosts.docker("node update --availability active " + Hosts.name(home));
         Lab.await("it is back", () -> rows(hosts, home, "new").equals("first\nfirst"));

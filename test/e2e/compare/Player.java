@@ -146,8 +146,8 @@ final class Player {
     }
 
     private void create(String service, int containers) throws IOException {
-        boolean pinned = script.pinned() && service.equals("db");
-        workload.create(service, UPDATES + (pinned ? "--label swarm.data=pinned" : ""));
+        boolean mayLeave = !script.pinned() && service.equals("db");
+        workload.create(service, UPDATES + (mayLeave ? "--label swarm.data=local" : ""));
         workload.expect(service, containers);
     }
 

@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// A sequence of ordinary operations and short faults. With `pinned`, the database has the label
-/// `swarm.data=pinned`, which Docker ignores.
+/// A sequence of ordinary operations and short faults. Unless it is `pinned`, the database has the
+/// label `swarm.data=local`, which Docker ignores.
 ///
 /// A step names a host by its role, so that it hits the same work wherever the tasks were placed.
 record Script(boolean pinned, List<Step> steps) {

@@ -10,7 +10,7 @@ final class Verdict {
     /// Docker's harm is not an excuse. This covers every harm that depends on its choice of a node.
     enum Difference {
         RETURNS_TO_DATA("returns to the node that has its data"),
-        PINNED("A pinned task waits for its node"),
+        PINNED("A task with local data waits for its node"),
         ONE_WRITER("no longer writes to its volume"),
         KEEPS_HEALTHY_TASK("only when the new one is prepared"),
         COUNTS_ONLY_FAILURES("uses up a restart attempt");

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// On three engines with `--pin-volumes`, ordinary commands never put a program on an empty volume.
+/// On three engines, ordinary commands never put a program on an empty volume.
 /// The volume is on the manager, which has the most tasks and so would get no further one.
 class VolumesSlow {
     private static final String WRITE = "src=pg15,dst=/d";
@@ -26,7 +26,7 @@ class VolumesSlow {
     static void deployAndUpdate(Sequel sequel) throws IOException {
         try (Hosts hosts = new Hosts()) {
             hosts.startDaemons();
-            swarm(hosts, "init --pin-volumes --dispatcher-heartbeat 10s --advertise-addr "
+            swarm(hosts, "init --dispatcher-heartbeat 10s --advertise-addr "
                     + hosts.address(0));
             hosts.join("worker");
             try {

@@ -52,7 +52,7 @@ class DebianSoak {
             net.sh(host.number(), "ip route add default via " + CLIENT);
             host.start();
         }
-        first.sh("swarm init --pin-volumes --advertise-addr " + first.address());
+        first.sh("swarm init --advertise-addr " + first.address());
         second.sh(first.sh("swarm join-token manager | grep 'swarm join'"));
         first.sh("swarm update --dispatcher-heartbeat 10s");
         second.run("swarm stack deploy -c swarm/examples/stack.yml demo");

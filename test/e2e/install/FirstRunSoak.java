@@ -129,8 +129,6 @@ class FirstRunSoak {
         assertEquals("Leader", node(1).sh(list));
         node(1).sh(form + " node3");
         Lab.await("all are managers", () -> node(1).sh(list).equals("Leader Reachable Reachable"));
-        String settings = node(1).sh("curl -s --unix-socket /run/swarm.sock localhost/swarm");
-        assertTrue(settings.contains("\"PinVolumes\":true"), "the volumes are not pinned");
         String identity = "swarm node ls -q; cat /var/lib/swarm/lock";
         String before = node(3).sh(identity);
         node(2).sh("swarm daemon --stop");

@@ -64,7 +64,7 @@ class NewAddressesSoak {
             nodes.add(Lab.ofContainers(engines.getLast().host()));
             open.add(nodes.getLast());
             start(host);
-            swarm(host + 1, host == 0 ? "init --advertise-addr eth0 --pin-volumes"
+            swarm(host + 1, host == 0 ? "init --advertise-addr eth0"
                     : "join 10.77.0.1 --token "
                     + swarm(1, "join-token -q " + ROLES.get(host)).text()).ok();
         }

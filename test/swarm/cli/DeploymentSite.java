@@ -103,7 +103,7 @@ final class DeploymentSite {
 
     /// Lets an hour pass, in which the leader changes and the task history is deleted.
     void passAnHour() {
-        leader.configure(0, false);
+        leader.configure(0);
         pass(30_000);
         world.pause(3_600_000);
         leader.pass(3_600_000);

@@ -301,7 +301,7 @@ class DeploymentTest {
     }
 
     @Test void serverWithoutAHistoryIsStillAServer() {
-        site.leader.configure(1, false);
+        site.leader.configure(1);
         start("--restart-condition on-failure v1");
         site.update("--image once");
         site.pass(30_000);

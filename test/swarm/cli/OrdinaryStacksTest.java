@@ -11,141 +11,187 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import swarm.core.model.Task;
 
-/// Where the tasks of ordinary stacks run, without and with `--pin-volumes`. Docker's spread fills
-/// the hosts in the order a, b, c.
+/// Where the tasks of ordinary stacks run. Docker's spread fills the hosts in the order a, b, c.
 final class OrdinaryStacksTest {
-    /// Each entry has a name, the steps, and the two results. A result has the hosts of each
-    /// service in the order of their names, or `-` if none runs. Then follows `notice` if
-    /// `swarm status` shows something, or `FAILS` if its check fails. See [#perform] for the steps.
+    /// Each entry has a name, the steps, and the result. That has the hosts of each service in the
+    /// order of their names, or `-` if none runs. Then follows `notice` if `swarm status` shows
+    /// something, or `FAILS` if its check fails. See [#perform] for the steps.
     private static final String TABLE = """
             a database whose volume was filled before
             fill c rows; new db rows
-            c | c
+            c
 
             a backup job
             on c db rows; new dump JOB rows:ro; new dump2 JOB rows
-            c c c | c c c
+            c c c
 
             two backup jobs of one program at once
             on c db rows; new dump JOB --replicas=2 --max-concurrent=2 rows
-            c ca | c cc
+            c cc
 
             a backup job beside a stray copy
             on c db rows; fill a rows; new dump JOB rows
-            c c | c c
+            c c
 
             a nightly job after a move
             on c db rows; new dump JOB rows; rm dump; move db.1 b; new dump JOB rows
-            b b | b b
+            b b
 
             a nightly job that writes to a host path, after a move
             on c db rows; new dump JOB rows:ro /out; rm dump; move db.1 b; \
             new dump JOB rows:ro /out
-            b b | b b
+            b b
 
             a renamed database
             on c db rows; rm db; new pg rows
-            c | c
+            c
 
             a renamed database whose old name still runs
-            on c db1 rows; new db2 rows
-            c a | c a FAILS
+            on c db1 rows; later; new db2 rows
+            c - FAILS
+
+            the same on its only host
+            new db1 @c rows; later; new db2 @c rows
+            c - FAILS
+
+            the same with an option, where the image had the command
+            run db rows = postgres; later; run pg rows = postgres postgres -c x=1
+            a - FAILS
+
+            the same with another argument, at once
+            run db rows = redis run a; run pg rows = redis run a b
+            a - FAILS
+
+            the same with another image
+            new mysql rows; later; new mariadb rows
+            - a FAILS
+
+            the same once the old name is removed
+            on c db1 rows; later; new db2 rows; rm db1
+            c
 
             an old file after a change of the volume
             on c db pg15; update db --mount-add=src=pg16,dst=/pg15; rm db; new db pg15
-            c | c
+            c
 
             a web server that reads its application's files
             on c app files; new web --replicas=3 files:ro; rebalance
-            c cab | c ccc
+            c ccc
 
             an application with its worker
             new app files; new worker files
-            a b | a a notice
+            a a notice
+
+            the same from one image
+            run app files = shop; run worker files = shop celery worker
+            a a notice
+
+            a worker from that image that is added later
+            run app files = shop; later; run worker files = shop celery worker
+            a - FAILS
+
+            the same on their only host
+            run app @c files = shop; later; run worker @c files = shop celery worker
+            c c
+
+            a worker that differs only in a variable
+            run app -e=ROLE=web files = shop; run worker -e=ROLE=queue files = shop
+            a - FAILS
+
+            a worker whose second replica would not see the files
+            new app files; new worker --replicas=2 files
+            a a FAILS
+
+            an application and its worker that may leave their data, during a drain
+            new app -l=swarm.data=local files; new worker -l=swarm.data=local files; drain a
+            b b FAILS
 
             three members of a cluster with one volume name
-            new one data; new two data; new three data
-            a c b | a a a notice
+            run m1 data = etcd --name=x; run m2 data = etcd --name=y; run m3 data = etcd --name=z
+            a b c
+
+            members that are numbered in their variables
+            run one -e=ID=1 data = kafka; run two -e=ID=2 data = kafka
+            a b
 
             the same, each bound to its host
             new one @a data; new two @b data; new three @c data
-            a c b | a c b
+            a c b
 
             the same, each with a filled volume
             fill a data; fill b data; fill c data; new one data; new two data
-            a b | - - FAILS
+            - - FAILS
 
             replicas with one volume name
             new db --replicas=3 rows
-            abc | abc
+            abc
 
             more replicas than hosts
             new db --replicas=4 rows
-            abca | abc FAILS
+            abc FAILS
 
             replicas that are bound to one host
             new app @c --replicas=2 files
-            cc | cc
+            cc
 
             a renamed cluster with a volume for each slot
             on c db r{{.Task.Slot}}; scale db=3; rm db; new pg --replicas=3 r{{.Task.Slot}}
-            cab | cab
+            cab
 
             a service beside the container that it replaces
             compose c rows; new db rows
-            a notice | - FAILS
+            - FAILS
 
             the same after that container has stopped
             compose c rows; stop c rows; new db rows
-            c | c
+            c
 
             a backup job for such a container
             compose c rows; new dump JOB rows
-            c | c
+            c
 
             six services with common logs, and their collector
             new all --mode=global logs:ro; new s logs; new t logs; new u logs; new v logs; \
             new w logs; new x logs
-            bca a b c a b c | bca a a a a a a notice
+            bca a a a a a a notice
 
             two services on a directory that all hosts have mounted
             bind a files; bind b files; on a app files; new cron @b files
-            a b | - b FAILS
+            - b FAILS
 
             a volume that only its image fills, after a drain
             new web files:ro; drain a; activate a
-            b | a
+            a
 
             a database with an empty copy on another host
             fill c rows; fill a rows; new db rows
-            a | - FAILS
+            - FAILS
 
             a database whose second volume is new on another host
             fill c rows; new upload dumps; new db rows dumps
-            c a | - a FAILS
+            - a FAILS
 
             a backup that writes to a host path, after a drain
             on c db rows; new dump rows:ro /out; drain c; activate c
-            b a FAILS | c c
+            c c
 
             an external volume of a storage plugin, during a drain
             plugin rows; new db rows; drain a
-            b | b
+            b
 
             an external NFS volume on two hosts, during a drain
             nfs a rows; nfs c rows; new db rows; drain a
-            c | c
+            c
             """;
 
     @TestFactory Stream<DynamicTest> tasksRunWhereTheTableSays() {
         return Stream.of(TABLE.split("\n\n")).map(entry -> entry.lines().toList())
                 .map(lines -> DynamicTest.dynamicTest(lines.getFirst(), () -> assertEquals(
-                        lines.get(2), play(lines.get(1), false) + " | " + play(lines.get(1), true),
-                        lines.getFirst())));
+                        lines.get(2), play(lines.get(1)), lines.getFirst())));
     }
 
-    private static String play(String steps, boolean pinned) {
-        VolumeSite site = new VolumeSite(pinned);
+    private static String play(String steps) {
+        VolumeSite site = new VolumeSite();
         for (String step : steps.split("; ")) {
             perform(site, List.of(step.split(" ")));
         }
@@ -158,13 +204,16 @@ final class OrdinaryStacksTest {
         return site.problems().isEmpty() ? hosts : hosts + " notice";
     }
 
-    /// `new` creates a service, and `on` does so while only one host takes tasks. Steps without a
-    /// case are subcommands of `swarm service`.
+    /// `new` creates a service, and `on` does so while only one host takes tasks. `run` names its
+    /// image and command after `=`. Steps without a case are subcommands of `swarm service`.
     private static void perform(VolumeSite site, List<String> words) {
         String first = words.size() > 1 ? words.get(1) : "";
         String last = words.getLast();
         switch (words.getFirst()) {
             case "new" -> site.create(first, flags(words.subList(2, words.size())));
+            case "run" -> site.run(first, flags(words.subList(2, words.indexOf("="))) + " "
+                    + String.join(" ", words.subList(words.indexOf("=") + 1, words.size())));
+            case "later" -> site.pass(120);
             case "on" -> site.createOn(first, words.get(2), flags(words.subList(3, words.size())));
             case "fill" -> site.createVolume(first, last, Map.of());
             case "bind" -> site.createVolume(first, last, Map.of("o", "bind", "device", "/mnt"));

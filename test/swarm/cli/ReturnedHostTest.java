@@ -18,7 +18,7 @@ import swarm.core.model.Task;
 /// Host c, which was the node `idc`, joins as the node `idnew`. `swarm status` tells the two apart,
 /// and its commands run as printed.
 final class ReturnedHostTest {
-    private VolumeSite site = withDatabase(true);
+    private VolumeSite site = withDatabase();
 
     private void joinAgain(String... volumes) {
         site.leader.setStatus(site.swarm.id("c"), Node.State.DOWN);
@@ -93,7 +93,7 @@ final class ReturnedHostTest {
     }
 
     @Test void slotThatHasGoneToTheCloneCanReturnToTheOriginal() {
-        site = withDatabase(false);
+        site = withDatabase("-l swarm.data=local " + VolumePlacementTest.WRITE);
         joinAgain("rows");
         site.pass(300);
         assertRunsOn("idnew");
@@ -103,7 +103,7 @@ final class ReturnedHostTest {
     }
 
     @Test void waitForSharedDataEndsByThePrintedDrain() {
-        site = new VolumeSite(false);
+        site = new VolumeSite();
         site.createOn("c", "db", "-l swarm.data=shared -l swarm.data-wait=forever " + WRITE);
         joinAgain("rows");
         typeAfter("switched off");
@@ -112,7 +112,7 @@ final class ReturnedHostTest {
 
     @ParameterizedTest @ValueSource(strings = {WRITE, "--mode replicated-job " + READ})
     void choiceBetweenTwoNodesOfOneNameCanBeTyped(String mount) {
-        site = new VolumeSite(true);
+        site = new VolumeSite();
         site.join("new", "c");
         List.of("c", "new").forEach(node -> site.createVolume(node, "rows", Map.of()));
         site.create("db", mount);

@@ -29,7 +29,8 @@ class StatusJsonTest extends StatusFixture {
                 all.arr("Nodes").get(1).text());
         assertEquals("""
                 {"ID":"app","Name":"app","DesiredTasks":3,"RunningTasks":2,"CompletedTasks":0,\
-                "UpdateState":"","TasksByNode":{"n2":2}}""", all.arr("Services").getFirst().text());
+                "UpdateState":"","TasksByNode":{"n2":2},"TiedTo":[]}""",
+                all.arr("Services").getFirst().text());
     }
 
     @Test

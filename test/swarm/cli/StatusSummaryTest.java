@@ -1,6 +1,5 @@
 package swarm.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -30,8 +29,8 @@ class StatusSummaryTest {
     private List<Task> run(String name, int replicas, String template) {
         swarm.call("POST /services/create", """
                 {'Name':'%s','Mode':{'Replicated':{'Replicas':%d}},'TaskTemplate':{%s,
-                'ContainerSpec':{'Image':'x','Mounts':[{'Type':'volume','Source':'v',
-                'Target':'/v'}]}}}""".formatted(name, replicas, template));
+                'ContainerSpec':{'Image':'x','Mounts':[{'Type':'volume','Source':'%s{{.Task.Slot}}',
+                'Target':'/v'}]}}}""".formatted(name, replicas, template, name));
         return leader.tasks(leader.view.serviceNamed(name).orElseThrow().id());
     }
 
@@ -59,7 +58,7 @@ class StatusSummaryTest {
 
     @Test
     void tasksThatHaveSucceededAndAreNotMeantToRestartPassTheCheck() {
-        leader.configure(0, false);
+        leader.configure(0);
         List<Task> once = run("once", 2, "'RestartPolicy':{'Condition':'none'}");
         leader.report(once.getFirst(), TaskState.COMPLETE);
         run("migrate", 2, "'RestartPolicy':{'Condition':'on-failure'}")
@@ -80,31 +79,6 @@ class StatusSummaryTest {
         assertTrue(shown.contains("ended when its host or engine stopped"), shown);
         leader.runAgents();
         assertCheck(0);
-    }
-
-    @Test
-    void dataOfAShortAbsenceIsNamedUntilTheOperatorHasChosen() {
-        leader.configure(0, false);
-        Task first = run("db", 1, "'RestartPolicy':{}").getFirst();
-        assertEquals(Optional.of(swarm.id("one")), first.nodeId());
-        for (Node.Availability next : List.of(Node.Availability.DRAIN, Node.Availability.ACTIVE)) {
-            leader.setStatus(swarm.id("one"), next);
-            leader.runAgents();
-        }
-        leader.report(leader.desired(first.serviceId()).getLast(), TaskState.COMPLETE);
-        leader.elect();
-        leader.pass(60_000);
-        leader.runAgents();
-        List<Task> back = leader.desired(first.serviceId());
-
-        String shown = status("status", "--check");
-        assertTrue(shown.startsWith("0 ") && shown.contains("db.1 runs on one")
-                && shown.contains("two (volume v)")
-                && shown.contains("`swarm service move db.1 one`"), shown);
-
-        swarm.call("POST /services/db/move?slot=1&node=one", "");
-        assertTrue(status("status").contains("no problems"));
-        assertEquals(back, leader.desired(first.serviceId()));
     }
 
     @Test
@@ -133,24 +107,6 @@ class StatusSummaryTest {
         swarm.call("POST /services/once/move?slot=2&node=two", "");
         leader.runAgents();
         assertTrue(status("status").contains("no problems"));
-    }
-
-    @Test
-    void eachNodeOfAShortStayIsNamedBelowTheFailures() {
-        swarm.join("zero");
-        run("db", 1, "'RestartPolicy':{}");
-        for (String drained : List.of("one", "two")) {
-            leader.setStatus(swarm.id(drained), Node.Availability.DRAIN);
-            leader.runAgents();
-        }
-        leader.setStatus(swarm.id("one"), Node.Availability.ACTIVE);
-        leader.setStatus(swarm.id("zero"), Node.Availability.DRAIN);
-        leader.runAgents();
-        run("nowhere", 1, "'Placement':{'Constraints':['node.labels.a==b']}");
-
-        String shown = status("status");
-        assertTrue(shown.matches("(?s).*no suitable node.*two\\s+.volume.*zero\\s+.volume.*"),
-                shown);
     }
 
     @Test

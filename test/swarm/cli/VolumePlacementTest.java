@@ -17,9 +17,13 @@ final class VolumePlacementTest {
     static final String READ = WRITE + ",ro";
 
     /// Returns a site with the service `db1` on host c.
-    static VolumeSite withDatabase(boolean pinned) {
-        VolumeSite site = new VolumeSite(pinned);
-        site.createOn("c", "db1", WRITE);
+    static VolumeSite withDatabase() {
+        return withDatabase(WRITE);
+    }
+
+    static VolumeSite withDatabase(String flags) {
+        VolumeSite site = new VolumeSite();
+        site.createOn("c", "db1", flags);
         return site;
     }
 
@@ -28,10 +32,9 @@ final class VolumePlacementTest {
         assertEquals(List.of(), site.problems());
     }
 
-    @ParameterizedTest @ValueSource(booleans = {true, false})
-    void backupJobFindsTheDatabase(boolean pinned) {
+    @Test void backupJobFindsTheDatabase() {
         for (String mount : List.of(WRITE, READ)) {
-            VolumeSite site = withDatabase(pinned);
+            VolumeSite site = withDatabase();
             site.createVolume("a", "rows", Map.of());
             for (String job : List.of("dump1", "dump2")) {
                 site.create(job, "--mode replicated-job " + mount);
@@ -44,7 +47,7 @@ final class VolumePlacementTest {
 
     @Test void eachReplicaOfARenamedServiceFindsItsData() {
         for (String mount : List.of(WRITE, "--mount src=rows{{.Task.Slot}},dst=/d")) {
-            VolumeSite site = new VolumeSite(true);
+            VolumeSite site = new VolumeSite();
             site.createOn("c", "db1", mount);
             site.type("service scale -d db1=3");
             assertRuns(site, "db1", "cab");
@@ -55,7 +58,7 @@ final class VolumePlacementTest {
     }
 
     @Test void slotsWithAGapComeBackAfterAScaleToZero() {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         site.create("db", "--replicas 3 --replicas-max-per-node 1 -l swarm.data=none "
                 + "--mount src=r{{.Task.Slot}},dst=/d");
         site.type("node update --availability drain b");
@@ -69,7 +72,7 @@ final class VolumePlacementTest {
     }
 
     @Test void oldFileFindsTheOldVolume() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.type("service update -d --mount-add src=new,dst=/d db1");
         assertRuns(site, "db1", "c");
         site.type("service rm db1");
@@ -79,7 +82,7 @@ final class VolumePlacementTest {
 
     @ParameterizedTest @ValueSource(strings = {"stop-first", "start-first"})
     void updateAndRollbackEachGoToTheirVolume(String order) {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.createVolume("b", "filled", Map.of());
         site.type("service update -d --mount-add src=filled,dst=/d db1 --update-order " + order);
         assertRuns(site, "db1", "b");
@@ -88,7 +91,7 @@ final class VolumePlacementTest {
     }
 
     @Test void mountThatWasReadOnlyKeepsItsHome() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.createVolume("a", "rows", Map.of());
         for (String flags : List.of("--mount-add src=rows,dst=/d,ro", "--force",
                 "--mount-add src=rows,dst=/d")) {
@@ -99,7 +102,7 @@ final class VolumePlacementTest {
 
     @Test void rebalanceAbandonsNoVolume() {
         for (String mount : List.of(READ, "--mount dst=/d")) {
-            VolumeSite site = withDatabase(true);
+            VolumeSite site = withDatabase();
             site.createOn("c", "web", "--replicas 2 " + mount);
             assertEquals("Nothing to move.\n", site.type("service rebalance"));
             site.type("service update -d --label-add swarm.data=none web");
@@ -108,16 +111,8 @@ final class VolumePlacementTest {
         }
     }
 
-    @Test void readersShareTheNodeOnlyIfTheyArePinned() {
-        for (boolean pinned : List.of(true, false)) {
-            VolumeSite site = withDatabase(pinned);
-            site.create("web", "--replicas 3 " + READ);
-            assertRuns(site, "web", pinned ? "ccc" : "cab");
-        }
-    }
-
     @Test void writerFindsAFilledVolumeAmongTheEmptyOnesOfReaders() {
-        VolumeSite site = new VolumeSite(false);
+        VolumeSite site = new VolumeSite();
         site.createVolume("c", "rows", Map.of());
         site.create("web", "--replicas 3 " + READ);
         site.create("db1", WRITE);
@@ -125,7 +120,7 @@ final class VolumePlacementTest {
     }
 
     @Test void servicesThatArePlacedTogetherShareANewVolume() {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         List<Node> active = site.leader.view.nodes();
         active.forEach(node -> site.leader.setStatus(node.id(), Node.Availability.PAUSE));
         site.create("web", READ);
@@ -138,7 +133,7 @@ final class VolumePlacementTest {
     }
 
     @Test void secondCopyOfAProgramAvoidsTheVolumeEvenOnTheEmptiestNode() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.create("other", "--replicas 4 --constraint node.hostname!=c");
         site.type("service rm db1");
         site.create("db2", WRITE);
@@ -149,11 +144,11 @@ final class VolumePlacementTest {
     @Test void ruleSparesConstraintsSharedStorageAndTheLabel() {
         for (String flags : List.of("--constraint node.hostname!=c", "-l swarm.data=none",
                 "-l swarm.data=shared")) {
-            VolumeSite site = withDatabase(true);
+            VolumeSite site = withDatabase();
             site.create("app", flags + " " + WRITE);
             assertRuns(site, "app", "a");
         }
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         List.of("a", "b", "c")
                 .forEach(host -> site.createVolume(host, "rows", Map.of("type", "nfs")));
         site.create("web", "--replicas 3 " + READ);
@@ -161,7 +156,7 @@ final class VolumePlacementTest {
     }
 
     @Test void homeOfARemovedServiceEndsWithItsVolume() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.type("service rm db1");
         site.createVolume("b", "rows", Map.of());
         site.removeVolume("c", "rows");
@@ -170,7 +165,7 @@ final class VolumePlacementTest {
     }
 
     @Test void pinnedReaderWithAHostPortIsUpdatedOnItsNode() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.create("web",
                 "--update-order start-first -p mode=host,published=80,target=80 " + READ);
         site.type("service update -d --force web");

@@ -9,7 +9,6 @@ import static swarm.cli.VolumePlacementTest.withDatabase;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,22 +22,18 @@ import swarm.core.store.Change;
 final class VolumeRemediesTest {
     @ParameterizedTest @CsvSource({"To go there,c", "To stay,a"})
     void taskWithANewVolumeGoesToTheOldOneOrStays(String remedy, String host) {
-        for (String mount : List.of(WRITE, READ)) {
-            VolumeSite site = withDatabase(false);
-            if (mount.equals(WRITE)) {
-                site.type("service rm db1");
-            }
-            site.createOn("a", "app", mount);
-            assertTrue(site.problems().getFirst().startsWith("app.1 uses volume rows on a, but "
-                    + "the volume of that name on c has other data."));
-            site.follow(remedy);
-            assertEquals(host, site.hosts("app"));
-        }
+        VolumeSite site = withDatabase();
+        site.type("service rm db1");
+        site.createOn("a", "app", "-l swarm.data=local " + WRITE);
+        assertTrue(site.problems().getFirst().startsWith("app.1 uses volume rows on a, but the "
+                + "volume of that name on c has other data."));
+        site.follow(remedy);
+        assertEquals(host, site.hosts("app"));
     }
 
     @ParameterizedTest @CsvSource({"a", "c"})
     void pinnedWriterWithTwoCopiesWaitsForTheChoice(String host) {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         List.of("a", "c").forEach(each -> site.createVolume(each, "rows", Map.of()));
         site.create("db", WRITE);
         String choice = "waiting for a choice: volume rows is on a, c. Choose with "
@@ -53,7 +48,7 @@ final class VolumeRemediesTest {
 
     @ParameterizedTest @CsvSource({"a", "c"})
     void pinnedJobThatReadsOneOfTwoCopiesWaitsForTheChoice(String host) {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         List.of("a", "c").forEach(each -> site.createVolume(each, "rows", Map.of()));
         site.create("dump", "--mode replicated-job " + READ);
         assertEquals("", site.hosts("dump"));
@@ -65,7 +60,7 @@ final class VolumeRemediesTest {
     }
 
     @Test void pinnedReplicasWithACacheAreToldHowToRunOnFewerNodes() {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         site.create("web", "--replicas 5 " + WRITE);
         assertEquals(3, site.hosts("web").length());
         site.follow("does not matter, run `");
@@ -73,7 +68,7 @@ final class VolumeRemediesTest {
     }
 
     @Test void pinnedReaderOfVolumesOnTwoNodesWaitsForAConstraint() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.createVolume("b", "files", Map.of());
         site.create("web", READ + " --mount src=files,dst=/f,ro");
         site.follow("or `");
@@ -82,7 +77,7 @@ final class VolumeRemediesTest {
 
     @ParameterizedTest @ValueSource(booleans = {true, false})
     void pinnedWriterWaitsUntilAnotherContainerStopsOrTheOperatorDecides(boolean stops) {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         site.compose("c", "rows", true);
         site.create("db", WRITE);
         assertEquals("", site.hosts("db"));
@@ -95,14 +90,14 @@ final class VolumeRemediesTest {
     }
 
     @Test void pinnedReplicaSharesACopyOnlyAfterAMove() {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         site.create("db", "--replicas 4 " + WRITE);
         site.follow("Add a node");
         assertEquals("abca", site.hosts("db"));
     }
 
     @Test void joinedWritersAreNamedOnce() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.create("app", WRITE);
         assertTrue(site.type("service create -d --no-resolve-image --name worker " + WRITE + " w")
                 .startsWith("worker will write to volume rows on c, together with app, db1;"));
@@ -112,17 +107,20 @@ final class VolumeRemediesTest {
         site.follow("To stay");
     }
 
-    @Test void oldNameIsRemovedBeforeTheNewOneGetsItsVolume() {
-        VolumeSite site = withDatabase(true);
+    @ParameterizedTest
+    @CsvSource({"If it replaces,c", "If both are,c", "To give it,a", "If the data does not,a"})
+    void renamedDatabaseWaitsForAChoice(String remedy, String host) {
+        VolumeSite site = withDatabase();
+        site.pass(120);
         site.create("db2", WRITE);
-        site.follow("To go there");
-        assertEquals("c", site.hosts("db2"));
-        assertEquals(Optional.empty(), site.leader.view.serviceNamed("db1"));
+        assertEquals("", site.hosts("db2"));
+        site.follow(remedy);
+        assertEquals(host, site.hosts("db2"));
     }
 
     @Test void taskThatAMoveLeavesBehindIsNamed() {
         for (String mount : List.of(WRITE, READ)) {
-            VolumeSite site = withDatabase(true);
+            VolumeSite site = withDatabase();
             site.create("app", mount);
             site.type("service move db1.1 b");
             assertEquals("c", site.hosts("app"));
@@ -134,22 +132,22 @@ final class VolumeRemediesTest {
 
     @Test void pinnedTaskWaitsForTheVolumeUntilItIsSentAway() {
         for (String mount : List.of(WRITE, READ)) {
-            VolumeSite site = new VolumeSite(true);
+            VolumeSite site = new VolumeSite();
             site.createVolume("c", "rows", Map.of());
             site.type("node update --availability drain c");
             site.create("app", mount);
             site.pass(200);
             assertEquals("", site.hosts("app"));
-            site.follow("To ");
+            site.follow(mount.equals(WRITE) ? "To move it" : "If it needs no data");
             assertEquals("a", site.hosts("app"));
         }
     }
 
     @Test void pinnedTasksReturnWhenTheirNodeIsAvailable() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.create("web", READ);
         assertTrue(site.type("node update --availability drain c")
-                .contains("web.1 is pinned to c (volume rows)"));
+                .contains("web.1 stops until the node is active again, because its data is on c"));
         assertEquals(2, site.problems().size());
         site.type("node update --availability active c");
         assertEquals("cc", site.hosts("db1") + site.hosts("web"));
@@ -157,7 +155,7 @@ final class VolumeRemediesTest {
     }
 
     @Test void newPinnedTaskStartsWhenTheDrainedNodeWithItsVolumeIsActive() {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         site.createVolume("c", "rows", Map.of());
         site.type("node update --availability drain c");
         site.create("db", WRITE);
@@ -165,28 +163,50 @@ final class VolumeRemediesTest {
         assertEquals("c", site.hosts("db"));
     }
 
-    @Test void pinnedSlotIsMovedWithoutItsData() {
-        VolumeSite site = withDatabase(true);
-        site.type("node update --availability drain c");
-        site.follow("To move now");
+    @ParameterizedTest
+    @ValueSource(strings = {"To move it", "If it needs no data", "If all nodes have"})
+    void drainAndStatusGiveThreeWaysOut(String way) {
+        VolumeSite site = withDatabase();
+        assertTrue(site.type("status").matches("(?s).*db1 +1/1 +tied to c\n"));
+        assertTrue(site.type("node update --availability drain c").contains(way));
+        assertTrue(site.type("service ps --no-trunc db1").contains(way));
+        assertTrue(site.type("status").matches("(?s).*db1 +0/1 +tied to c\n"));
+        site.follow(way);
         assertEquals("a", site.hosts("db1"));
+    }
+
+    @Test void homeThatCannotMountTheDataKeepsItsTaskAndNamesTheWaysOut() {
+        VolumeSite site = withDatabase("--mount src=source,dst=/d");
+        site.leader.rejecting.add(site.swarm.id("c"));
+        site.leader.report(site.leader.view.tasks().getFirst(), TaskState.FAILED);
+        site.pass(300);
+        assertEquals("", site.hosts("db1"));
+        site.type(site.problems().getFirst().split("`(swarm )?")[5]);
+        assertEquals("a", site.hosts("db1"));
+    }
+
+    @Test void pinVolumesIsAcceptedAndCannotBeTurnedOff() {
+        VolumeSite site = new VolumeSite();
+        site.type("update --pin-volumes");
+        String refusal = site.attempt("update --pin-volumes=false");
+        assertTrue(refusal.startsWith("1 ") && refusal.contains("swarm.data=none"), refusal);
     }
 
     @ParameterizedTest @ValueSource(ints = {2, 3})
     void offeredMoveKeepsTheLimitOfReplicasPerNode(int replicas) {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         site.create("db", "--replicas " + replicas + " --replicas-max-per-node 1 " + WRITE);
         site.type("node update --availability drain a");
         assertEquals(replicas == 2, site.problems().toString().contains("service move"));
         if (replicas == 2) {
-            site.follow("To move now");
+            site.follow("To move it");
             assertEquals(2, site.hosts("db").length());
         }
     }
 
     @Test void slotThatHasLeftItsDataReturnsOrStays() {
         for (String stay : List.of("", "service move db1.1 a", "service update -d --force db1")) {
-            VolumeSite site = withDatabase(false);
+            VolumeSite site = withDatabase("-l swarm.data=local " + WRITE);
             site.type("node update --availability drain c");
             site.type("node update --availability active c");
             if (stay.isEmpty()) {
@@ -200,16 +220,8 @@ final class VolumeRemediesTest {
         }
     }
 
-    @Test void noticeOfAShortStayEnds() {
-        VolumeSite site = withDatabase(false);
-        site.leader.setStatus(site.swarm.id("c"), Node.Availability.DRAIN);
-        site.pass(10);
-        site.type("node update --availability active c");
-        site.follow("Copy what you need");
-    }
-
     @Test void drainEndsTheWaitForALostWriter() {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         site.createOn("c", "app", "-l swarm.data=shared -l swarm.data-wait=forever " + WRITE);
         site.leader.setStatus(site.swarm.id("c"), Node.State.DOWN);
         site.type(site.problems().getLast().split("`(swarm )?")[1]);
@@ -221,7 +233,7 @@ final class VolumeRemediesTest {
     @ParameterizedTest @ValueSource(booleans = {true, false})
     void volumeWithOldOptionsIsRenamedOrRemoved(boolean rename) {
         String share = "dst=/d,volume-opt=type=nfs,volume-opt=device=:/";
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         site.create("app", "--mount src=v," + share + "old");
         assertEquals(List.of(), site.problems());
         site.type("service update -d --replicas 3 --mount-add src=v," + share + "new app");
@@ -238,7 +250,7 @@ final class VolumeRemediesTest {
     }
 
     @Test void moveWhoseTaskIsRejectedDoesNotHappenLater() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         site.leader.rejecting.add(site.swarm.id("b"));
         assertEquals("1 db1.1 does not run on b: no bind source; it keeps its former home\ndb1.1\n",
                 site.attempt("service move db1.1 b"));
@@ -250,7 +262,7 @@ final class VolumeRemediesTest {
     }
 
     @Test void nameOfALiveAndADeadNodeMeansTheLiveOne() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         NodeId dead = site.leader.node("dead");
         Node.Description named =
                 site.leader.view.node(site.swarm.id("b")).orElseThrow().description();
@@ -264,27 +276,15 @@ final class VolumeRemediesTest {
 
     @ParameterizedTest @CsvSource({"To go there,c", "To stay,a"})
     void readerThatCameBeforeAConstrainedWriterIsNamed(String remedy, String host) {
-        VolumeSite site = new VolumeSite(true);
+        VolumeSite site = new VolumeSite();
         site.create("dump", READ);
         site.create("db1", WRITE + " --constraint node.hostname==c");
         site.follow(remedy);
         assertEquals(host, site.hosts("dump"));
     }
 
-    /// Version 0.6 has left such copies, and marked none of them.
-    @Test void renamedServiceKeepsItsOwnOfTwoCopies() {
-        VolumeSite site = new VolumeSite(false);
-        List.of("a", "c").forEach(host -> site.createVolume(host, "rows", Map.of()));
-        site.createOn("a", "dump", WRITE);
-        site.createOn("c", "db1", WRITE);
-        site.type("service rm db1");
-        site.create("db2", WRITE);
-        assertEquals("c", site.hosts("db2"));
-        assertEquals(List.of(), site.problems());
-    }
-
     @Test void moveWhoseTaskFailsSoonIsUndone() {
-        VolumeSite site = withDatabase(true);
+        VolumeSite site = withDatabase();
         long failsAt = site.leader.now + 8_000;
         site.swarm.before = site.swarm.before.andThen(_ -> site.leader.view
                 .tasksOn(site.swarm.id("b")).stream()

@@ -13,28 +13,33 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import swarm.core.model.Mount;
+import swarm.core.model.MountTable;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
 import swarm.core.model.Volume;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
 import swarm.json.Json;
 
 /// A swarm in memory with the hosts a, b and c, on which a test types commands. The engines create
 /// the volumes of their tasks, and report them.
 final class VolumeSite {
+    private static final int CREATE_S = 2;
+    private static final int REST_S = 40;
+
     final MemorySwarm swarm = new MemorySwarm("id", "a", "b", "c");
     final LeaderFixture leader = swarm.leader;
     private final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
     /// The volumes of each engine.
     private final TreeMap<NodeId, TreeMap<String, Volume.Driver>> engines = new TreeMap<>();
 
-    VolumeSite(boolean pinned) {
+    VolumeSite() {
         world.daemon = Optional.of(swarm);
         swarm.fix("GET /v1.41/info", "{'Swarm':{'LocalNodeState':'active','NodeID':'ida',"
                 + "'ControlAvailable':true}}");
         swarm.before = _ -> pass(1);
-        leader.configure(1, pinned);
+        leader.configure(1);
         leader.view.nodes().forEach(node -> engines.put(node.id(), new TreeMap<>()));
         pass(1);
     }
@@ -47,8 +52,24 @@ final class VolumeSite {
 
     /// Creates a service. Its image is its name without digits.
     void create(String name, String flags) {
-        type("service create -d --no-resolve-image --name " + name + " " + flags + " "
-                + name.replaceAll("\\d", ""));
+        run(name, flags + " " + name.replaceAll("\\d", ""));
+    }
+
+    /// Creates a service from flags, an image and a command. So little time passes that the next
+    /// one belongs to the same deployment.
+    void run(String name, String words) {
+        String result = attempt("service create -d --no-resolve-image --name " + name + " " + words,
+                CREATE_S);
+        assertTrue(result.startsWith("0 "), result);
+    }
+
+    /// Lets a host report its network file systems, as its agent and the dispatcher do.
+    void mount(String host, Map<String, MountTable.Entry> entries) {
+        Node node = leader.view.node(swarm.id(host)).orElseThrow();
+        Node.Description last = node.description();
+        Node.Engine engine = last.engine().withMounts(new MountTable(new TreeMap<>(entries)));
+        leader.write(new Change.Update(node.withDescription(new Node.Description(last.hostname(),
+                last.platform(), last.resources(), engine, last.tlsInfo()).orLastKnown(last))));
     }
 
     /// The same while only one host takes new tasks.
@@ -69,10 +90,14 @@ final class VolumeSite {
 
     /// Returns the exit status, the errors and the output.
     String attempt(String line) {
+        return attempt(line, REST_S);
+    }
+
+    private String attempt(String line, int seconds) {
         world.out.setLength(0);
         world.err.setLength(0);
         int status = world.run(line.split(" "));
-        pass(40);
+        pass(seconds);
         return status + " " + world.err + world.out;
     }
 

@@ -305,7 +305,8 @@ class WaitsTest {
     }
 
     @Test void drainSaysThatItIgnoresStartFirstForAServiceWithData() {
-        start("--mount type=bind,source=/logs,target=/logs --update-order start-first");
+        start("--mount type=bind,source=/logs,target=/logs --update-order start-first "
+                + "--label swarm.data=local");
         assertShows("node update --availability drain a", "start-first is ignored for web",
                 "swarm.data=none");
     }

@@ -43,6 +43,12 @@ public final class Store {
         return new Applied(at.after(index, release), command.at(), events, outcomes);
     }
 
+    /// Returns the view that a change would give. Nothing is stored.
+    public static View preview(View view, Instant now, Change change) {
+        Command command = new Command(now, List.of(Transaction.of(List.of(change))));
+        return apply(view, view.index() + 1, command).view();
+    }
+
     /// The same for a command in the bytes of the log.
     public static Applied replay(View view, long index, byte[] command) {
         try {

@@ -39,7 +39,7 @@ final class TaskApiTest {
         assertTrue(shown(swarm).contains("That node was removed."), shown(swarm));
     }
 
-    @Test void nodeListsItsSlotsWithDataAndDockersUpdateKeepsThemPinned() {
+    @Test void nodeListsItsSlotsWithData() {
         TestSwarm swarm = new TestSwarm();
         swarm.ask("POST", "/services/create", "", """
                 {"Name":"db","TaskTemplate":{"ContainerSpec":{"Image":"i","Mounts":
@@ -48,14 +48,9 @@ final class TaskApiTest {
         Task task = swarm.view().tasks().getFirst();
         swarm.apply(new Change.Create(SlotRecord.empty(SlotRecord.key(task), task.serviceId())
                 .withHome(task.serviceId(), swarm.nodeNamed("node1"), List.of("rows"))));
-        for (String setting : List.of("\"PinVolumes\":true", "", "\"PinVolumes\":false")) {
-            swarm.ask("POST", "/swarm/update?version="
-                    + swarm.view().cluster().orElseThrow().version().index(), "",
-                    "{\"Orchestration\":{" + setting + "}}");
-            assertEquals("[{\"Name\":\"db.1\",\"Data\":\"node1 (volume rows)\",\"Pinned\":"
-                    + !setting.endsWith("false") + "}]", new String(swarm.ask("GET",
-                            "/nodes/node1/slots", "", "").body(), StandardCharsets.UTF_8).strip());
-        }
+        assertEquals("[{\"Name\":\"db.1\",\"Data\":\"node1 (volume rows)\",\"Pinned\":true}]",
+                new String(swarm.ask("GET", "/nodes/node1/slots", "", "").body(),
+                        StandardCharsets.UTF_8).strip());
     }
 
     private static String shown(TestSwarm swarm) {

@@ -118,7 +118,7 @@ final class LeaderLogTest {
 
     @Test void nightMatchesItsRecording() throws IOException {
         onNewWorker(() -> {
-            deploy("db:1", 1, VOLUME.formatted(""), "");
+            deploy("db:1", 1, VOLUME.formatted(""), ",'Labels':{'swarm.data':'local'}");
             deploy("shop:1", 1, "", ROLLS_BACK);
             site.fail("shop");
             pass(200);

@@ -26,7 +26,9 @@ final class DataFixture {
     static final String NFS = "{'Type':'volume','Source':'share','Target':'/d','VolumeOptions':"
             + "{'DriverConfig':{'Options':{'type':'nfs','device':':/export'}}}}";
     static final String NOT_HOME = "'Placement':{'Constraints':['node.id!=n9']}";
-    /// Longer than a task must run to prove itself.
+    /// Lets the slot leave its data, after two minutes if its node is lost.
+    static final String LOCAL = "'Labels':{'swarm.data':'local'}";
+    /// Longer than a task must run to prove its version.
     static final long PROVED_MS = 31_000;
 
     final LeaderFixture leader = LeaderFixtures.all();

@@ -2,6 +2,7 @@ package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static swarm.core.orchestrator.DataFixture.DB;
+import static swarm.core.orchestrator.DataFixture.LOCAL;
 import static swarm.core.orchestrator.DataFixture.spec;
 
 import java.time.Instant;
@@ -58,7 +59,7 @@ final class DataMemoryTest {
         db.run(10_000);
         Task waiting = db.pending();
         db.leader.apply(new Change.Update(db.leader.view.service(DB).orElseThrow()
-                .withSpec(spec(1, "j", DataFixture.NOT_HOME, ""), Optional.empty())));
+                .withSpec(spec(1, "j", DataFixture.NOT_HOME, LOCAL), Optional.empty())));
         db.leader.apply(SlotState.of(db.leader.view.service(DB).orElseThrow(), Slot.of(waiting),
                 db.leader.view).withStage(UpdateProgress.Stage.TURN).save().orElseThrow());
 
@@ -108,6 +109,7 @@ final class DataMemoryTest {
     }
 
     @Test void tasksNameTheOldNodeFromTheMoveUntilAForcedUpdate() {
+        db.leader.update(DB, spec(1, "i", "", LOCAL));
         assertEquals(Optional.empty(), note(db.first));
         db.leader.write(Change.Delete.of(db.leader.view.node(db.home).orElseThrow()));
         Optional<String> left = Optional.of("old data is on n9 (volume rows1)");
@@ -116,10 +118,10 @@ final class DataMemoryTest {
         db.leader.report(db.assertRunsOn(db.spare), TaskState.FAILED);
         db.run(6_000);
         assertEquals(left, note(db.assertRunsOn(db.spare)));
-        db.leader.update(DB, spec(1, "j", "", ""));
+        db.leader.update(DB, spec(1, "j", "", LOCAL));
         db.run(1_000);
         assertEquals(left, note(db.assertRunsOn(db.spare)));
-        db.leader.update(DB, spec(1, "j", "'ForceUpdate':1", ""));
+        db.leader.update(DB, spec(1, "j", "'ForceUpdate':1", LOCAL));
         db.run(1_000);
         assertEquals(Optional.empty(), note(db.assertRunsOn(db.spare)));
     }

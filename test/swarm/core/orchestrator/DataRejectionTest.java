@@ -35,7 +35,7 @@ final class DataRejectionTest {
 
     @Test void slotTriesAgainDuringTheWaitAndThenMoves() {
         for (TaskState end : List.of(TaskState.REJECTED, TaskState.FAILED)) {
-            DataFixture db = failed("");
+            DataFixture db = failed(DataFixture.LOCAL);
             refuse(db, List.of(db.home), end, 119_500);
             assertEquals(List.of(), db.leader.view.tasksOn(db.spare));
             refuse(db, List.of(db.home), end, 15_000);
@@ -53,14 +53,14 @@ final class DataRejectionTest {
 
     /// As with a registry that is away: the fault is not the node's.
     @Test void slotReturnsIfTheOtherNodeRejectsItToo() {
-        DataFixture db = failed("");
+        DataFixture db = failed(DataFixture.LOCAL);
         refuse(db, List.of(db.home, db.spare), TaskState.REJECTED, 180_000);
         db.run(6_000);
         db.assertRunsOn(db.home);
     }
 
     @Test void startThatSucceedsEndsTheWait() {
-        DataFixture db = failed("");
+        DataFixture db = failed(DataFixture.LOCAL);
         refuse(db, List.of(db.home), TaskState.REJECTED, 60_000);
         db.run(600_000);
         db.assertRunsOn(db.home);

@@ -125,20 +125,6 @@ final class DataReturnTest {
         db.assertRunsOn(db.home);
     }
 
-    @Test void otherServiceDoesNotTakeTheRoomAtHomeWhileTheOldTaskStops() {
-        DataFixture db = new DataFixture(MOST_MEMORY, "");
-        db.leader.setStatus(db.home, Node.Availability.DRAIN);
-        db.run(6_000);
-        db.assertRunsOn(db.spare);
-        db.leader.setStatus(db.spare, Node.Availability.DRAIN);
-        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
-        db.leader.pass(1_000);
-        db.leader.service("a", 1, "'ContainerSpec':{'Image':'i'}," + MOST_MEMORY);
-        db.leader.pass(1_000);
-        db.run(6_000);
-        db.assertRunsOn(db.home);
-    }
-
     @Test void updateLeavesTheTaskOnAPausedNodeUntilItIsActive() {
         DataFixture db = new DataFixture("", "");
         db.leader.setStatus(db.home, Node.Availability.PAUSE);
@@ -151,32 +137,38 @@ final class DataReturnTest {
         assertEquals("j", db.assertRunsOn(db.home).spec().container().image());
     }
 
-    @Test void constraintMovesItAtOnceAndItStaysThere() {
-        DataFixture db = new DataFixture("", "");
-        db.leader.update(DB, spec(1, "i", "'Placement':{'Constraints':['node.id!=n9']}", ""));
+    @Test void constraintMovesALabelledSlotAtOnceAndARollbackLeavesItThere() {
+        DataFixture db = new DataFixture("", DataFixture.LOCAL);
+        db.leader.update(DB, spec(1, "j", DataFixture.NOT_HOME, DataFixture.LOCAL));
         db.run(1_000);
         db.assertRunsOn(db.spare);
-        db.run(DataFixture.PROVED_MS);
         db.leader.node("n0");
-        db.leader.update(DB, spec(1, "j", "", ""));
-        db.run(1_000);
-        db.assertRunsOn(db.spare);
+        db.rollBack();
+        db.run(10_000);
+        assertEquals("i", db.assertRunsOn(db.spare).spec().container().image());
     }
 
-    @Test void nodeOfAnEarlierStayIsPreferredOnlyUntilItRejectsTheTask() {
-        DataFixture db = new DataFixture("", "");
-        db.leader.setStatus(db.home, Node.Availability.DRAIN);
-        db.run(6_000);
+    @Test void startFirstKeepsTheOldTaskWhileASupersededOneStops() {
+        DataFixture db = new DataFixture("", START_FIRST);
+        db.leader.update(DB, spec(1, "j", "", START_FIRST));
+        db.leader.update(DB, spec(1, "bad", "", START_FIRST));
+        db.run(30_000);
+        assertEquals(db.first, db.assertRunsOn(db.home));
+    }
+
+    /// The waiting task of slot 2 is of an earlier spec version, and yet not outdated.
+    @Test void startFirstGoesOnAfterTheRollbackOfAnUpdateThatDidNotReachTheSlot() {
+        DataFixture db = new DataFixture(spec(2, "i", "", ""));
+        String config = "'UpdateConfig':{'Order':'start-first','Parallelism':%d},"
+                + "'RollbackConfig':{'Order':'start-first'}";
+        db.leader.setStatus(db.home, Node.Availability.PAUSE);
+        db.leader.update(DB, spec(2, "j", "", config.formatted(2)));
+        db.leader.update(DB, spec(2, "k", "", config.formatted(1)));
+        db.rollBack();
         db.leader.setStatus(db.home, Node.Availability.ACTIVE);
-        db.run(6_000);
-        db.assertRunsOn(db.home);
-        NodeId third = db.leader.node("n0");
-        db.leader.update(DB,
-                spec(1, "j", DataFixture.NOT_HOME, "'UpdateConfig':{'FailureAction':'continue'}"));
-        assertEquals(Optional.of(db.spare), db.newest().nodeId());
-        db.leader.report(db.newest(), TaskState.REJECTED);
         db.run(10_000);
-        db.assertRunsOn(third);
+        assertEquals(List.of("j", "j"),
+                db.running().stream().map(task -> task.spec().container().image()).toList());
     }
 
     @Test void slotThatNeverRanIsNotBound() {

@@ -3,6 +3,7 @@ package swarm.core.orchestrator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static swarm.core.orchestrator.DataFixture.DB;
+import static swarm.core.orchestrator.DataFixture.LOCAL;
 import static swarm.core.orchestrator.DataFixture.PROVED_MS;
 import static swarm.core.orchestrator.DataFixture.START_FIRST;
 import static swarm.core.orchestrator.DataFixture.spec;
@@ -40,7 +41,7 @@ final class DataWaitTest {
     }
 
     @Test void slotWaitsTwoMinutesAndSaysForWhat() {
-        DataFixture db = lost("", "");
+        DataFixture db = lost("", LOCAL);
         assertEquals("waiting for data on n9 (volume rows1): the node is down; the task may "
                 + "move without its data after 2m, or if the node is drained or removed (label "
                 + "swarm.data-wait)", db.pending().status().err());
@@ -61,27 +62,39 @@ final class DataWaitTest {
     }
 
     @Test void labelSetsTheTimeAndAnInvalidOneIsIgnored() {
+        DataFixture invalid = lost("", label("soon"));
+        invalid.leader.pass(3_600_000);
+        invalid.pending();
         assertMovesAfter(lost("", label("1m30s")), 90_000);
-        assertMovesAfter(lost("", label("soon")), 120_000);
         assertEquals(1, lost("", label("0")).leader.view.tasks().stream()
                 .filter(task -> task.state() == TaskState.ASSIGNED).count());
     }
 
-    @Test void foreverEndsWithADrainARemovalOrAnotherLabel() {
+    @Test void finiteWaitEndsWithADrainOrARemovalAndForeverDoesNot() {
         for (Consumer<DataFixture> end : List.<Consumer<DataFixture>>of(
                 db -> db.leader.setStatus(db.home, Node.Availability.DRAIN),
-                db -> db.leader.write(Change.Delete.of(db.leader.view.node(db.home).orElseThrow())),
-                db -> db.leader.update(DB, spec(1, "i", "", label("1h"))))) {
-            DataFixture db = lost("", label("forever"));
-            db.leader.pass(10 * 3_600_000);
-            Task waiting = db.pending();
-            end.accept(db);
-            assertEquals(Optional.of(db.spare), db.leader.current(waiting).nodeId());
+                db -> db.leader.write(
+                        Change.Delete.of(db.leader.view.node(db.home).orElseThrow())))) {
+            for (String wait : List.of("20h", "forever")) {
+                DataFixture db = lost("", label(wait));
+                db.leader.pass(10 * 3_600_000);
+                Task waiting = db.pending();
+                end.accept(db);
+                assertEquals(Optional.of(db.spare).filter(_ -> !wait.equals("forever")),
+                        db.leader.current(waiting).nodeId());
+            }
         }
     }
 
-    @Test void newLeaderWaitsAgainWhateverItsClockSays() {
+    @Test void labelThatIsSetDuringTheWaitEndsIt() {
         DataFixture db = lost("", "");
+        db.leader.pass(3_600_000);
+        db.leader.update(DB, spec(1, "i", "", label("10s")));
+        assertMovesAfter(db, 10_000);
+    }
+
+    @Test void newLeaderWaitsAgainWhateverItsClockSays() {
+        DataFixture db = lost("", LOCAL);
         db.leader.pass(60_000);
         db.leader.clockBehindMs = -3_600_000;
         db.leader.elect();
@@ -131,17 +144,17 @@ final class DataWaitTest {
     }
 
     @Test void slotWaitsForANodeThatIsPausedOrFull() {
-        DataFixture paused = new DataFixture("", "");
+        DataFixture paused = new DataFixture("", LOCAL);
         paused.leader.setStatus(paused.home, Node.Availability.PAUSE);
         paused.leader.report(paused.first, TaskState.FAILED);
         assertMovesAfter(paused, 120_000);
         String cpus = "'Resources':{'Reservations':{'NanoCPUs':3000000000}}";
-        DataFixture full = new DataFixture(cpus, "");
-        full.leader.update(DB, spec(0, "i", cpus, ""));
+        DataFixture full = new DataFixture(cpus, LOCAL);
+        full.leader.update(DB, spec(0, "i", cpus, LOCAL));
         full.run(1_000);
         full.leader.service("other", 1, "'ContainerSpec':{'Image':'i'}," + cpus
                 + ",'Placement':{'Constraints':['node.id==n9']}");
-        full.leader.update(DB, spec(1, "i", cpus, ""));
+        full.leader.update(DB, spec(1, "i", cpus, LOCAL));
         assertMovesAfter(full, 120_000);
     }
 
@@ -158,26 +171,10 @@ final class DataWaitTest {
         }
     }
 
-    @Test void homeOutlastsReplacementsThatExitSoon() {
-        DataFixture db = lost("", "");
-        db.leader.pass(120_000);
-        for (int i = 0; i < 3; i++) {
-            db.run(2_000);
-            db.leader.report(db.running().getFirst(), TaskState.FAILED);
-            db.leader.pass(5_000);
-        }
-        db.leader.setStatus(db.home, Node.State.READY);
-        db.run(1_000);
-        db.leader.report(db.assertRunsOn(db.home), TaskState.FAILED);
-        db.run(6_000);
-        db.assertRunsOn(db.home);
-    }
-
-    /// The first task has not run, so the slot has no location, and its stand-in may go anywhere.
     @Test void firstTaskIsAwaitedAlthoughItWasNotSeenRunning() {
         LeaderFixture leader = LeaderFixtures.all();
         NodeId lost = leader.node("n1");
-        leader.service("db", spec(1, "i", "", ""));
+        leader.service("db", spec(1, "i", "", LOCAL));
         leader.report(leader.desired(DB).getFirst(), TaskState.READY);
         NodeId other = leader.node("n2");
         leader.setStatus(lost, Node.State.DOWN);
@@ -185,25 +182,6 @@ final class DataWaitTest {
         assertEquals(List.of(), leader.view.tasksOn(other));
         leader.pass(2_000);
         assertEquals(1, leader.view.tasksOn(other).size());
-    }
-
-    @Test void firstTaskThatHasRunUnseenKeepsTheSlotIfItsNodeReturnsInTime() {
-        for (long awayMs : List.of(20_000L, 40_000L)) {
-            LeaderFixture leader = LeaderFixtures.all();
-            NodeId lost = leader.node("n1");
-            ServiceId db = leader.service("db", spec(1, "i", "", ""));
-            leader.report(leader.desired(DB).getFirst(), TaskState.READY);
-            NodeId other = leader.node("n2");
-            leader.setStatus(lost, Node.State.DOWN);
-            leader.pass(121_000);
-            leader.runAgents();
-            leader.pass(awayMs);
-            leader.setStatus(lost, Node.State.READY);
-            leader.runAgents();
-            Optional<NodeId> home = Optional.of(awayMs < 30_000 ? lost : other);
-            assertEquals(List.of(home), leader.desired(db).stream().map(Task::nodeId).toList());
-            assertEquals(home, leader.view.slotRecord("db/1").orElseThrow().home());
-        }
     }
 
     @Test void replacementOfAnUnseenFirstTaskIsNotRepeatedAfterItsSuccess() {
@@ -236,9 +214,9 @@ final class DataWaitTest {
     }
 
     @Test void slotStaysOnItsNewNodeWhenTheOldOneReturns() {
-        DataFixture db = lost("", "");
+        DataFixture db = lost("", LOCAL);
         db.leader.pass(120_000);
-        db.run(PROVED_MS);
+        db.run(1_000);
         db.leader.setStatus(db.home, Node.State.READY);
         db.run(1_000);
         db.leader.report(db.assertRunsOn(db.spare), TaskState.FAILED);

@@ -162,7 +162,7 @@ final class JobLoopTest {
     }
 
     @Test void taskOnADrainedNodeOutlastsOnlyAShortLossOfThatNode() {
-        create("'ReplicatedJob':{}", "'ContainerSpec':{'Image':'i','Mounts':[{'Source':'/srv'}]}");
+        createWithDataThatMayBeLeft();
         Task first = running().getFirst();
         leader.setStatus(n1, Node.Availability.DRAIN);
         leader.setStatus(n1, Node.State.DOWN);
@@ -179,8 +179,13 @@ final class JobLoopTest {
                 running().stream().filter(Task::wanted).map(Task::nodeId).toList());
     }
 
+    private void createWithDataThatMayBeLeft() {
+        create("'ReplicatedJob':{}},'Labels':{'swarm.data':'local'",
+                "'ContainerSpec':{'Image':'i','Mounts':[{'Source':'/srv'}]}");
+    }
+
     @Test void taskWithDataOutlastsAShortLossOfItsNode() {
-        create("'ReplicatedJob':{}", "'ContainerSpec':{'Image':'i','Mounts':[{'Source':'/srv'}]}");
+        createWithDataThatMayBeLeft();
         Task first = running().getFirst();
         leader.setStatus(n1, Node.State.DOWN);
         leader.pass(119_000);

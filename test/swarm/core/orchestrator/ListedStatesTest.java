@@ -26,7 +26,8 @@ final class ListedStatesTest {
 
     @ParameterizedTest @ValueSource(strings = {"", START_FIRST})
     void slotThatWaitsForItsLostHomeListsItsOldTask(String order) {
-        DataFixture db = new DataFixture("", order);
+        DataFixture db =
+                new DataFixture("", DataFixture.LOCAL + (order.isEmpty() ? "" : ",") + order);
         db.run(DataFixture.PROVED_MS);
         db.leader.setStatus(db.home, Node.State.DOWN);
         db.run(60_000);
@@ -50,7 +51,7 @@ final class ListedStatesTest {
     }
 
     @Test void successorThatRunsTakesThePlaceOfALostTaskThatDidNot() {
-        DataFixture db = new DataFixture("", "");
+        DataFixture db = new DataFixture("", DataFixture.LOCAL);
         db.run(DataFixture.PROVED_MS);
         db.leader.report(db.first, TaskState.FAILED);
         db.leader.report(db.newest(), TaskState.READY);

@@ -119,8 +119,8 @@ final class MaintenanceTest {
     }
 
     @Test void gapBeforeTheOldTaskIsToStopDelaysTheNewOneToo() {
-        DataFixture db = new DataFixture("", "");
-        db.leader.update(DB, spec(1, "i", DataFixture.NOT_HOME, ""));
+        DataFixture db = new DataFixture("", DataFixture.LOCAL);
+        db.leader.update(DB, spec(1, "i", DataFixture.NOT_HOME, DataFixture.LOCAL));
         db.leader.setStatus(db.home, Node.State.DOWN);
         db.run(50_000);
         assertEquals(List.of(), db.running());
@@ -129,8 +129,8 @@ final class MaintenanceTest {
     }
 
     @Test void gapWhileTheOldTaskStopsDelaysTheNewOneOnAnotherNode() {
-        DataFixture db = new DataFixture("", "");
-        db.leader.update(DB, spec(1, "i", "'Placement':{'Constraints':['node.id!=n9']}", ""));
+        DataFixture db = new DataFixture("", DataFixture.LOCAL);
+        db.leader.update(DB, spec(1, "i", DataFixture.NOT_HOME, DataFixture.LOCAL));
         db.leader.report(db.newest(), TaskState.READY);
         db.leader.setStatus(db.home, Node.State.DOWN);
         db.leader.pass(50_000);
@@ -140,7 +140,7 @@ final class MaintenanceTest {
     }
 
     @Test void slotThatHasJustMovedWaitsForItsNewNode() {
-        DataFixture db = new DataFixture("", "");
+        DataFixture db = new DataFixture("", DataFixture.LOCAL);
         db.leader.setStatus(db.home, Node.Availability.DRAIN);
         db.run(2_000);
         db.leader.node("n2");
@@ -285,7 +285,7 @@ final class MaintenanceTest {
     }
 
     @Test void finishedSlotStaysFinishedWithoutHistory() throws JsonException {
-        leader.configure(0, false);
+        leader.configure(0);
         leader.report(running("'Condition':'none'"), TaskState.COMPLETE);
         leader.pass(60_000);
         leader.view = Snapshot.read(Snapshot.write(leader.view));
@@ -299,7 +299,7 @@ final class MaintenanceTest {
         running("");
         crash();
         crash();
-        leader.configure(1, false);
+        leader.configure(1);
         leader.pass(1_000);
         assertEquals(leader.desired(WEB), leader.tasks(WEB));
     }

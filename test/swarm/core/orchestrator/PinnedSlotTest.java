@@ -17,7 +17,6 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.ServiceId;
-import swarm.core.model.ServiceSpec;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.store.Change;
@@ -40,11 +39,10 @@ final class PinnedSlotTest {
     @Test void slotWaitsThroughADrainALossAndAnUpdate() {
         for (String label : List.of(PINNED, "")) {
             DataFixture db = new DataFixture("", label);
-            db.leader.configure(0, label.isEmpty());
             db.leader.setStatus(db.home, Node.Availability.DRAIN);
             db.run(1_000);
-            assertEquals("waiting for data on n9 (volume rows1): the node is drained; the slot is "
-                    + "pinned", db.pending().status().err());
+            assertEquals("waiting for data on n9 (volume rows1): the node is drained",
+                    db.pending().status().err());
             db.leader.setStatus(db.home, Node.State.DOWN);
             db.leader.update(DB, spec(1, "j", "", label));
             db.leader.setStatus(db.home, Node.Availability.ACTIVE);
@@ -77,7 +75,7 @@ final class PinnedSlotTest {
             db.leader.setStatus(db.spare, Node.Availability.DRAIN);
             db.leader.elect();
             db.run(200_000);
-            assertTrue(db.pending().status().err().endsWith("the slot is pinned"));
+            assertTrue(db.pending().status().err().startsWith("waiting for data on n1"));
             db.leader.setStatus(db.spare, Node.State.READY);
             db.leader.setStatus(db.spare, Node.Availability.ACTIVE);
             db.run(10_000);
@@ -90,8 +88,8 @@ final class PinnedSlotTest {
         assertEquals(200, LeaderFixtures.ask(db.leader, "DELETE", "/nodes/n1?force=1", "")
                 .status());
         db.run(200_000);
-        assertEquals("waiting for data on n1 (volume rows2): the node was removed; the slot is "
-                + "pinned", db.pending().status().err());
+        assertEquals("waiting for data on n1 (volume rows2): the node was removed",
+                db.pending().status().err());
     }
 
     @Test void firstStartOnALostNodeGoesOnUnlessTheSlotIsMoved() {
@@ -112,22 +110,61 @@ final class PinnedSlotTest {
         }
     }
 
-    @Test void defaultSparesPathsAndLabelledServices() {
-        for (ServiceSpec spec : List.of(mounting("{'Source':'/srv'}", 1, "i", "", ""),
-                spec(1, "i", "", "'Labels':{'swarm.data':'local'}"))) {
-            DataFixture db = new DataFixture(spec);
-            db.leader.configure(5, true);
-            db.leader.setStatus(db.home, Node.Availability.DRAIN);
-            db.run(1_000);
+    @Test void pathWaitsTooAndOnlyALabelLetsASlotLeave() {
+        for (String labels : List.of("", "'swarm.data-wait':'forever'",
+                "'swarm.data':'pinned','swarm.data-wait':'1s'")) {
+            DataFixture db = drainedWithPath(labels);
+            db.run(300_000);
+            assertEquals(List.of(), db.running(), labels);
+        }
+        for (String labels : List.of("'swarm.data':'local'", "'swarm.data-wait':'1h'",
+                "'swarm.data':'none'", "'swarm.data':'shared'")) {
+            DataFixture db = drainedWithPath(labels);
             db.assertRunsOn(db.spare);
         }
     }
 
-    @Test void waitForARemovedNodeEndsWithAMoveOrWithTheSetting() {
+    private static DataFixture drainedWithPath(String labels) {
+        DataFixture db = new DataFixture(
+                mounting("{'Source':'/srv'}", 1, "i", "", "'Labels':{" + labels + "}"));
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.run(1_000);
+        return db;
+    }
+
+    @Test void slotDoesNotReturnToItsOldCopyWhenTheLabelNoneIsRemoved() {
+        DataFixture db = new DataFixture("", "");
+        db.leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.leader.update(DB, spec(1, "i", "", "'Labels':{'swarm.data':'none'}"));
+        db.run(1_000);
+        Task away = db.assertRunsOn(db.spare);
+        db.leader.setStatus(db.home, Node.Availability.ACTIVE);
+        db.leader.update(DB, spec(1, "i", "", ""));
+        db.run(10_000);
+        assertEquals(away, db.assertRunsOn(db.spare));
+        assertEquals(List.of(db.spare), db.homes());
+    }
+
+    /// A leader of version 0.13 may also have begun such a start, without any label.
+    @Test void startAwayFromTheDataIsStoppedWhenTheSlotIsPinned() {
+        DataFixture db = new DataFixture("", DataFixture.LOCAL);
+        db.leader.setStatus(db.home, Node.State.DOWN);
+        db.leader.pass(120_000);
+        Task away = db.newest();
+        db.leader.report(away, TaskState.READY);
+        db.leader.report(away, TaskState.STARTING);
+        db.leader.update(DB, spec(1, "i", "", ""));
+        assertTrue(db.leader.current(away).shouldStop());
+        db.leader.setStatus(db.home, Node.State.READY);
+        db.run(10_000);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void waitForARemovedNodeEndsWithAMoveOrWithALabel() {
         for (Consumer<DataFixture> end : List.<Consumer<DataFixture>>of(
-                db -> move(db, 1, db.spare), db -> db.leader.configure(5, false))) {
+                db -> move(db, 1, db.spare),
+                db -> db.leader.update(DB, spec(1, "i", "", DataFixture.LOCAL)))) {
             DataFixture db = new DataFixture("", "");
-            db.leader.configure(5, true);
             db.leader.write(Change.Delete.of(db.leader.view.node(db.home).orElseThrow()));
             db.run(200_000);
             db.pending();
@@ -147,7 +184,7 @@ final class PinnedSlotTest {
 
     @Test void moveReturnsToOldDataOrAcceptsTheNewNode() {
         for (boolean back : List.of(true, false)) {
-            DataFixture db = new DataFixture("", "");
+            DataFixture db = new DataFixture("", DataFixture.LOCAL);
             db.leader.setStatus(db.home, Node.Availability.DRAIN);
             db.run(PROVED_MS);
             db.leader.setStatus(db.home, Node.Availability.ACTIVE);

@@ -207,7 +207,7 @@ final class PlannedSlotsTest extends AppStories {
     }
 
     @Test void aPinnedSlotStaysWhereItsFirstTaskWasAllowedToStart() {
-        leader.configure(5, true);
+        leader.configure(5);
         create(1, "{'Type':'volume','Source':'rows','Target':'/d'}", "", PAUSE);
         leader.report(newest(), TaskState.READY);
         assertEquals(TaskState.RUNNING, newest().desiredState());

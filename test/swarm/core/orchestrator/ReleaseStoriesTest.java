@@ -222,7 +222,7 @@ final class ReleaseStoriesTest extends AppStories {
     }
 
     @Test void theWorkOfADroppedStandInIsNotRepeatedWithoutHistory() {
-        leader.configure(0, false);
+        leader.configure(0);
         start(1, "'Condition':'on-failure'", PAUSES);
         Task first = newest();
         NodeId n2 = leader.node("n2");

@@ -41,7 +41,7 @@ final class SlotAddressesTest {
     private final NodeId spare;
 
     SlotAddressesTest() {
-        leader.configure(0, true);
+        leader.configure(0);
         network("a", "10.0.1.0/29");
         network("b", "10.0.2.0/29");
         leader.service("db", spec(1, "i", "", "a", "b"));
@@ -66,7 +66,7 @@ final class SlotAddressesTest {
 
     @ParameterizedTest @ValueSource(booleans = {false, true})
     void slotGetsAndKeepsOtherAddressesIfItsEngineHasGivenOneAway(boolean inUpdate) {
-        leader.configure(inUpdate ? 5 : 0, true);
+        leader.configure(inUpdate ? 5 : 0);
         failNextStart(inUpdate, "Address already in use");
         List<String> second = addresses();
         assertTrue(second.stream().noneMatch(first::contains), second.toString());
@@ -113,17 +113,12 @@ final class SlotAddressesTest {
         assertEquals(first, addresses());
     }
 
-    @Test void taskOnAnotherNodeHasOtherAddressesUntilItReturns() {
-        leader.configure(0, false);
+    @Test void taskOnAnotherNodeHasOtherAddresses() {
+        leader.update(DB, spec(1, "i", DataFixture.LOCAL, "a", "b"));
         leader.setStatus(home, Node.State.DOWN);
-        while (leader.desired(DB).stream().noneMatch(task -> task.serves() && isOn(task, spare))) {
-            run(1_000);
-        }
+        run(130_000);
+        assertTrue(isOn(running(), spare));
         assertTrue(addresses().stream().noneMatch(first::contains), addresses().toString());
-        leader.setStatus(home, Node.State.READY);
-        run(10_000);
-        assertTrue(isOn(running(), home));
-        assertEquals(first, addresses());
     }
 
     @Test void movedSlotKeepsTheAddressesOfItsNewHome() {
@@ -137,7 +132,7 @@ final class SlotAddressesTest {
     }
 
     @Test void slotLeavesItsHomeOnAFullNetwork() {
-        leader.configure(0, false);
+        leader.update(DB, spec(1, "i", DataFixture.LOCAL, "a", "b"));
         fill("a");
         leader.setStatus(home, Node.Availability.DRAIN);
         run(10_000);

@@ -68,8 +68,8 @@ final class StoredRolesTest {
         }
     }
 
-    @Test void waitForDataAndReturnGoOnWithoutRoles() {
-        DataFixture db = new DataFixture("", "");
+    @Test void waitForDataAndMoveGoOnWithoutRoles() {
+        DataFixture db = new DataFixture("", DataFixture.LOCAL);
         db.leader.setStatus(db.home, Node.State.DOWN);
         electWithoutRoles(db.leader);
         db.run(119_000);
@@ -81,7 +81,7 @@ final class StoredRolesTest {
         assertEquals(away, db.assertRunsOn(db.spare));
         db.leader.setStatus(db.home, Node.State.READY);
         db.run(1_000);
-        db.assertRunsOn(db.home);
+        assertEquals(away, db.assertRunsOn(db.spare));
     }
 
     @Test void attemptsAndFinishedWorkOutlastTheLossOfRoles() {
@@ -100,7 +100,7 @@ final class StoredRolesTest {
     @Test void ownVersionNeedsNoHistoryAndHasTheLastPlacement() {
         DataFixture db = new DataFixture(stateless(1, "i", "", DataFixture.START_FIRST));
         String here = "'Placement':{'Constraints':['node.id==n9']}";
-        db.leader.configure(0, false);
+        db.leader.configure(0);
         db.run(6_000);
         db.leader.update(DB, stateless(1, "i", here, DataFixture.START_FIRST));
         db.leader.update(DB, stateless(1, "bad", "", DataFixture.START_FIRST));

@@ -23,7 +23,7 @@ final class TaskReaperTest {
     private final LeaderFixture leader = new LeaderFixture(() -> List.of(new TaskReaper()));
 
     private void history(long limit) {
-        leader.configure(limit, false);
+        leader.configure(limit);
     }
 
     private TaskId task(ServiceId service, long slot, TaskState state, TaskState desired) {

@@ -195,13 +195,13 @@ public final class LeaderFixture {
                 node.spec().role(), availability))));
     }
 
-    /// Changes the history limit, and whether volumes are pinned, as an operator does.
-    public void configure(long historyLimit, boolean pinVolumes) {
+    /// Changes the history limit, as an operator does.
+    public void configure(long historyLimit) {
         ClusterSpec spec = view.settings();
         write(new Change.Update(view.cluster().orElseThrow().withSpec(new ClusterSpec(spec.name(),
                 spec.labels(), new ClusterSpec.Orchestration(Optional.of(historyLimit),
-                        Optional.of(pinVolumes)), spec.raft(), spec.dispatcher(), spec.caConfig(),
-                spec.taskDefaults(), spec.encryptionConfig()).after(spec))));
+                        Optional.empty()), spec.raft(), spec.dispatcher(), spec.caConfig(),
+                spec.taskDefaults(), spec.encryptionConfig()))));
     }
 
     /// Adds a label to a node, as an operator does.
