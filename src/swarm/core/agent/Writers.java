@@ -6,12 +6,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.engine.Container;
+import swarm.core.model.WrittenData;
 
 /// Keeps a task with data from starting while a container that was given up may still write to that
 /// data, whatever its service. The managers cannot, because they no longer have that task.
 ///
-/// A task waits for the given-up containers of its slot, and for those on one of its volumes. Two
-/// exceptions keep services working that share a volume on purpose:
+/// A task waits for the given-up containers that have its [WrittenData]. For those of other slots,
+/// two exceptions keep services working that share a volume on purpose:
 /// - It does not wait for a container beside which its slot has written before.
 /// - It does not wait for a container that was given up after its wait began.
 ///
@@ -29,12 +30,16 @@ final class Writers {
         }
 
         boolean sharesWith(Writer other) {
-            return volumes.stream().anyMatch(mine -> other.volumes.stream()
-                    .anyMatch(its -> contains(mine, its) || contains(its, mine)));
+            return data().overlaps(other.data());
         }
 
-        private static boolean contains(String outer, String inner) {
-            return (inner + "/").startsWith(outer + "/");
+        /// Returns whether this is an earlier container of a slot, and may have the same data.
+        boolean precedes(Writer next) {
+            return slot().equals(next.slot()) && next.data().mayBeThatOf(data());
+        }
+
+        private WrittenData data() {
+            return new WrittenData(volumes);
         }
     }
 
@@ -77,7 +82,7 @@ final class Writers {
         strays.forEach(stray -> givenUp.put(stray.name, stray));
         TreeSet<String> first =
                 awaited.computeIfAbsent(next.name, _ -> new TreeSet<>(givenUp.keySet()));
-        return givenUp.values().stream().noneMatch(old -> old.slot().equals(next.slot())
+        return givenUp.values().stream().noneMatch(old -> old.precedes(next)
                 || first.contains(old.name) && old.sharesWith(next) && !hasShared(old, next));
     }
 

@@ -45,6 +45,13 @@ final class ReplicaSlots extends DirtySlots {
         }
     }
 
+    /// Has the live slot checked, if there is just one.
+    void touchOnlyReplica() {
+        if (live.size() == 1) {
+            touch(live.first());
+        }
+    }
+
     int liveCount() {
         return live.size();
     }

@@ -96,6 +96,13 @@ class OneWriterTest {
     }
 
     @Test
+    void butNotIfItsSlotHasGotAnotherVolume() {
+        remove("t1");
+        create(task("t2", "/srv2"));
+        assertEquals(TaskState.RUNNING, world.task("t2").state());
+    }
+
+    @Test
     void butNotIfItsSlotHasSharedTheVolumeWithTheOldTask() {
         create(of("other", task("t2")));
         remove("t2");
