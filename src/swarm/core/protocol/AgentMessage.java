@@ -176,12 +176,14 @@ public sealed interface AgentMessage {
 
     /// The virtual addresses that the services on a network have got and lost. `names` has the name
     /// and the aliases at each added address whose service has them always resolve; an address is
-    /// added again if they change.
+    /// added again if they change. `reserved` and `released` are the names that the stacks on the
+    /// network have got and lost, see [swarm.core.model.StackName#text].
     record VirtualIpUpdate(String network, List<String> added, List<String> gone,
-            @Since(11) SortedMap<String, List<String>> names) {
+            @Since(11) SortedMap<String, List<String>> names, @Since(13) List<String> reserved,
+            @Since(13) List<String> released) {
         /// An update without names.
         public VirtualIpUpdate(String network, List<String> added, List<String> gone) {
-            this(network, added, gone, new TreeMap<>());
+            this(network, added, gone, new TreeMap<>(), List.of(), List.of());
         }
     }
 

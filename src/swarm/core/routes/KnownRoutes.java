@@ -141,7 +141,7 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
                 changed(tasks), gone(tasks)));
     }
 
-    /// Returns the change of the names that always resolve; empty if they are the same.
+    /// Returns the change of the names that need no task; empty if they are the same.
     private static Optional<AgentMessage.VirtualIpUpdate> namesUpdate(
             SharedMap.Difference<String, NetworkTable> change) {
         if (change.now().isEmpty()) {
@@ -159,9 +159,12 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
                 gone.add(address.key());
             }
         }
-        return added.isEmpty() && gone.isEmpty() ? Optional.empty()
+        var inStacks = now.reserved()
+                .since(base(change, now).map(NetworkTable::reserved).orElseGet(SharedMap::empty));
+        return added.isEmpty() && gone.isEmpty() && inStacks.isEmpty() ? Optional.empty()
                 : Optional.of(new AgentMessage.VirtualIpUpdate(change.key(),
-                        List.copyOf(added.keySet()), gone, added));
+                        List.copyOf(added.keySet()), gone, added, changed(inStacks),
+                        gone(inStacks)));
     }
 
     /// Returns the table that a change builds on; empty if the network itself is new or changed.
@@ -170,11 +173,11 @@ public record KnownRoutes(SortedMap<NodeId, Peer> peers, boolean forwarding,
         return change.before().filter(table -> table.network().equals(now.network()));
     }
 
-    private static <V> List<V> changed(List<SharedMap.Difference<TaskId, V>> changes) {
+    private static <K, V> List<V> changed(List<SharedMap.Difference<K, V>> changes) {
         return changes.stream().flatMap(change -> change.now().stream()).toList();
     }
 
-    private static <V> List<TaskId> gone(List<SharedMap.Difference<TaskId, V>> changes) {
+    private static <K, V> List<K> gone(List<SharedMap.Difference<K, V>> changes) {
         return changes.stream().filter(change -> change.now().isEmpty())
                 .map(SharedMap.Difference::key).toList();
     }

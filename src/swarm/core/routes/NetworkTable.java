@@ -21,10 +21,11 @@ import swarm.core.store.SharedMap;
 /// - `allocated`: the virtual IPs of all services, and some removed ones, each as its own key.
 /// - `services`: at those whose names always resolve, the service's name and aliases. A leader of
 ///   version 0.12 sends those of all services.
+/// - `reserved`: the [StackNames] as text, each as its own key.
 public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> endpoints,
         EndpointIndex addresses, EndpointIndex places, EndpointIndex virtualIps,
         EndpointIndex blocks, EndpointIndex attached, SharedMap<String, String> allocated,
-        SharedMap<String, List<String>> services) {
+        SharedMap<String, List<String>> services, SharedMap<String, String> reserved) {
     public static NetworkTable of(Network network, List<NetworkEndpoint> endpoints) {
         EndpointIndex addresses = new EndpointIndex(endpoint -> List.of(endpoint.address()));
         EndpointIndex places = new EndpointIndex(endpoint -> List.of(place(endpoint)));
@@ -35,7 +36,8 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         EndpointIndex attached = new EndpointIndex(
                 endpoint -> endpoint.attached() ? List.of(endpoint.node().text()) : List.of());
         return new NetworkTable(network, SharedMap.empty(), addresses, places, virtualIps, blocks,
-                attached, SharedMap.empty(), SharedMap.empty()).with(endpoints, List.of());
+                attached, SharedMap.empty(), SharedMap.empty(), SharedMap.empty())
+                .with(endpoints, List.of());
     }
 
     /// Returns the table after a change.
@@ -50,7 +52,7 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
         List<SharedMap.Difference<TaskId, NetworkEndpoint>> changes = now.since(endpoints);
         return new NetworkTable(network, now, addresses.with(changes), places.with(changes),
                 virtualIps.with(changes), blocks.with(changes), attached.with(changes), allocated,
-                services);
+                services, reserved);
     }
 
     /// Returns the table after services have got and lost virtual IPs and names.
@@ -66,7 +68,18 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
             named = named.withOptional(address, Optional.ofNullable(update.names().get(address)));
         }
         return new NetworkTable(network, endpoints, addresses, places, virtualIps, blocks, attached,
-                now, named);
+                now, named, reservedAfter(update));
+    }
+
+    private SharedMap<String, String> reservedAfter(AgentMessage.VirtualIpUpdate update) {
+        SharedMap<String, String> now = reserved;
+        for (String name : update.released()) {
+            now = now.without(name);
+        }
+        for (String name : update.reserved()) {
+            now = now.with(name, name);
+        }
+        return now;
     }
 
     /// Returns the addresses whose endpoints or services differ from those of an earlier table.
@@ -140,7 +153,8 @@ public record NetworkTable(Network network, SharedMap<TaskId, NetworkEndpoint> e
                 && network.equals(table.network) && endpoints.size() == table.endpoints.size()
                 && endpoints.since(table.endpoints).isEmpty()
                 && allocated.since(table.allocated).isEmpty()
-                && services.since(table.services).isEmpty();
+                && services.since(table.services).isEmpty()
+                && reserved.since(table.reserved).isEmpty();
     }
 
     @Override public int hashCode() {

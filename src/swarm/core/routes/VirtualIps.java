@@ -25,6 +25,8 @@ import swarm.core.store.StoreEvent;
 /// A removed address is refused too, until a container or another service gets it. Otherwise a
 /// client that has missed its task's end would get no answer to its retransmissions. A new leader
 /// does not know these addresses.
+///
+/// The updates also carry the [StackNames], which depend on no task either.
 final class VirtualIps {
     /// The most removed addresses of one network. Each costs the nodes a rule.
     private static final int REMOVED_MAX = 64;
@@ -38,6 +40,10 @@ final class VirtualIps {
     /// By network id, the addresses that have changed since `takeChanges`.
     private final TreeMap<String, TreeSet<String>> changed = new TreeMap<>();
 
+    private final StackNames stackNames = new StackNames(this::onStackName);
+    /// By network id, the names in stacks that have changed since `takeChanges`.
+    private final TreeMap<String, TreeSet<String>> changedNames = new TreeMap<>();
+
     /// The complete state of networks that have not changed since it was last needed.
     private final TreeMap<String, AgentMessage.VirtualIpUpdate> complete = new TreeMap<>();
 
@@ -45,13 +51,17 @@ final class VirtualIps {
         switch (event) {
             case StoreEvent.Created(Service service) -> add(service);
             case StoreEvent.Updated(Service before, Service service) -> {
+                stackNames.put(service);
                 if (!before.endpoint().virtualIps().equals(service.endpoint().virtualIps())
                         || !names(before).equals(names(service))) {
                     remove(before);
                     add(service);
                 }
             }
-            case StoreEvent.Deleted(Service service) -> remove(service);
+            case StoreEvent.Deleted(Service service) -> {
+                stackNames.remove(service.id());
+                remove(service);
+            }
             case StoreEvent.Deleted(Network network) -> {
                 networks.remove(network.id());
                 removed.remove(network.id());
@@ -60,6 +70,12 @@ final class VirtualIps {
             case StoreEvent.Created _, StoreEvent.Updated _ -> onHolder(event.object());
             case StoreEvent.Deleted _ -> { }
         }
+    }
+
+    private void onStackName(String network, String name) {
+        changedNames.computeIfAbsent(network, _ -> new TreeSet<>()).add(name);
+        changed.putIfAbsent(network, new TreeSet<>());
+        complete.remove(network);
     }
 
     private void onHolder(StoredObject object) {
@@ -86,6 +102,7 @@ final class VirtualIps {
     }
 
     void add(Service service) {
+        stackNames.put(service);
         for (VirtualIp ip : service.endpoint().virtualIps()) {
             String network = ip.networkId();
             String address = service.virtualIp(network).orElseThrow();
@@ -124,23 +141,27 @@ final class VirtualIps {
         complete.remove(network);
     }
 
-    /// Returns all addresses of a network; empty if it has none.
+    /// Returns all addresses and names of a network; empty if it has none.
     Optional<AgentMessage.VirtualIpUpdate> all(String network) {
-        if (!networks.containsKey(network)) {
+        if (!networks.containsKey(network) && stackNames.on(network).isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(complete.computeIfAbsent(network,
-                _ -> update(network, networks.get(network).keySet())));
+        return Optional.of(complete.computeIfAbsent(network, _ -> update(network,
+                networks.getOrDefault(network, new TreeMap<>()).keySet(), stackNames.on(network))));
     }
 
-    /// Returns the present state of some addresses.
-    private AgentMessage.VirtualIpUpdate update(String network, Set<String> addresses) {
+    /// Returns the present state of some addresses, and of some names in stacks.
+    private AgentMessage.VirtualIpUpdate update(String network, Set<String> addresses,
+            Set<String> inStacks) {
+        Set<String> reserved = stackNames.on(network);
         TreeMap<String, List<String>> owners = networks.getOrDefault(network, new TreeMap<>());
         TreeMap<String, List<String>> names = new TreeMap<>();
         addresses.stream().filter(owners::containsKey)
                 .forEach(address -> names.put(address, owners.get(address)));
         return new AgentMessage.VirtualIpUpdate(network, List.copyOf(names.keySet()),
-                addresses.stream().filter(address -> !names.containsKey(address)).toList(), names);
+                addresses.stream().filter(address -> !names.containsKey(address)).toList(), names,
+                inStacks.stream().filter(reserved::contains).toList(),
+                inStacks.stream().filter(name -> !reserved.contains(name)).toList());
     }
 
     boolean hasChanged() {
@@ -150,8 +171,10 @@ final class VirtualIps {
     /// Returns the changes since the last call, by network id.
     Map<String, AgentMessage.VirtualIpUpdate> takeChanges() {
         Map<String, AgentMessage.VirtualIpUpdate> updates = new LinkedHashMap<>();
-        changed.forEach((network, addresses) -> updates.put(network, update(network, addresses)));
+        changed.forEach((network, addresses) -> updates.put(network,
+                update(network, addresses, changedNames.getOrDefault(network, new TreeSet<>()))));
         changed.clear();
+        changedNames.clear();
         return updates;
     }
 }

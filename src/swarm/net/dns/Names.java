@@ -20,14 +20,15 @@ import swarm.core.routes.NetworkTable;
 
 /// The names on the swarm's networks, one [Zone] for each. A container is known by its source
 /// address, and finds only the names on its own networks. If its own stack has a name, those of
-/// other stacks do not count.
+/// other stacks do not count. A stack has its services' [swarm.core.model.StackName]s at all times,
+/// and further aliases while these have a task.
 ///
 /// A service's name resolves while a task serves. If a client would get no address, it gets:
 /// 1. its own, if the name is that of its service. A member of a cluster finds itself that way,
 ///    and must do so before it can be healthy;
 /// 2. the virtual address of a service with the label of [swarm.core.model.NameResolution].
 ///
-/// Departs: Docker has neither (moby issue 35451).
+/// Departs: Docker has neither (moby issue 35451), and its names know no stacks.
 public final class Names {
     /// The engine's resolver forwards queries of other types, also for names that it has.
     private static final List<Integer> TYPES =
@@ -114,12 +115,13 @@ public final class Names {
         String own = container(client).map(Zone::stack).orElse(Zone.ANY_STACK);
         List<Zone> reached = zones(client);
         Optional<List<String>> inOwnStack = find(reached, own, name);
-        List<String> found =
-                inOwnStack.or(() -> find(reached, Zone.ANY_STACK, name)).orElse(List.of());
+        boolean reserved = reached.stream().anyMatch(zone -> zone.isReserved(own, name));
+        String others = reserved ? Zone.NO_STACK : Zone.ANY_STACK;
+        List<String> found = inOwnStack.or(() -> find(reached, others, name)).orElse(List.of());
         if (!found.isEmpty()) {
             return found;
         }
-        String widest = inOwnStack.isPresent() ? own : Zone.ANY_STACK;
+        String widest = inOwnStack.isPresent() ? own : others;
         return ownAddress(client, reached, name)
                 .or(() -> first(reached, zone -> zone.labelled(own, name)))
                 .or(() -> first(reached, zone -> zone.labelled(widest, name))).orElse(List.of());

@@ -59,7 +59,7 @@ class SavedRoutesTest {
     private static AgentMessage.Networks names(String address, List<String> gone) {
         return new AgentMessage.Networks(false, 4_789, List.of(),
                 List.of(new AgentMessage.VirtualIpUpdate(NETWORK.id(), List.of(address), gone,
-                        new TreeMap<>(Map.of(address, List.of("api"))))));
+                        new TreeMap<>(Map.of(address, List.of("api"))), List.of(), List.of())));
     }
 
     @Test void lastReleaseCanReadThem() throws JsonException {

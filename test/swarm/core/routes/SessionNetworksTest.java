@@ -142,6 +142,45 @@ class SessionNetworksTest extends DispatcherFixture {
         assertEquals("[[]]", names(known.with(next())));
     }
 
+    /// Returns a service of a stack that has no task, and no virtual address.
+    private static Service inStack(String stack, String name, String network) {
+        String id = stack + "_" + name;
+        return new Service(new ServiceId(id), Version.NONE, WALL, WALL,
+                LeaderFixture.replicated(id, 0, "'Networks':[{'Target':'" + network
+                        + "','Aliases':['further','" + name + "']}]", ""),
+                Optional.empty(), Service.Endpoint.NONE, Optional.empty(), Optional.empty(),
+                Version.NONE);
+    }
+
+    private void removeService(String id) {
+        change(Change.Delete.of(latestView.service(new ServiceId(id)).orElseThrow()));
+    }
+
+    @Test
+    void nodeKnowsAndSavesAllNamesOfTheStacksOnItsNetworks() {
+        change(new Change.Create(inStack("a", "db", "back")));
+        change(new Change.Create(inStack("a", "web", NET.id())));
+        change(new Change.Create(inStack("b", "db", "back")));
+        commit();
+        startLeader();
+        register();
+        start("t1", "n1", "10.0.1.11");
+        KnownRoutes first = KnownRoutes.NONE.with(next());
+        assertEquals("[a_/db, a_/web]", reserved(first));
+        change(new Change.Create(inStack("b", "Web", NET.id())));
+        removeService("a_db");
+        KnownRoutes known = first.with(next());
+        assertEquals("[a_/web, b_/db, b_/web]", reserved(known));
+        assertEquals(reserved(known), reserved(KnownRoutes.NONE.with(known.saved())));
+        assertEquals(reserved(known), reserved(first.with(known.since(first))));
+        removeService("b_Web");
+        assertEquals("[a_/web]", reserved(known.with(next())));
+    }
+
+    private static String reserved(KnownRoutes known) {
+        return known.networks().first().reserved().values().toString();
+    }
+
     private AgentMessage.Networks updateFirst(String alias, String labels) {
         Service first = latestView.service(new ServiceId("first")).orElseThrow();
         change(new Change.Update(first.withSpec(LeaderFixture.replicated("first", 0,

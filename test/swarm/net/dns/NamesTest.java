@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import sim.TestObjects;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
+import swarm.core.model.StackName;
 import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage.VirtualIpUpdate;
 import swarm.core.routes.NetworkTable;
@@ -152,7 +153,13 @@ final class NamesTest {
         TreeMap<String, List<String>> named = new TreeMap<>();
         named.put("10.0.1." + address, List.of(serviceNames));
         return table.withAllocated(new VirtualIpUpdate("", List.copyOf(named.keySet()), List.of(),
-                named));
+                named, List.of(), List.of()));
+    }
+
+    /// Returns the table after the stack `a` has got a service.
+    private static NetworkTable reserving(NetworkTable table, String name) {
+        return table.withAllocated(new VirtualIpUpdate("", List.of(), List.of(), new TreeMap<>(),
+                List.of(new StackName("a_", name).text()), List.of()));
     }
 
     private void follow(NetworkTable table) {
@@ -237,10 +244,31 @@ final class NamesTest {
         }
     }
 
-    @Test void labelledServiceWithoutTasksGivesWayToAnotherStack() {
-        NetworkTable table = Tables.table(front.network(), task("a", "web", 11),
-                task("b", "db", 14), Tables.web(2, "10.0.1.12", 2, ""));
-        follow(with(with(table, 3, "a_db", "db"), 4, "a_host2", "host2"));
+    @Test void nameInAStackNeverGivesItsClientsAnotherStack() {
+        NetworkTable table = reserving(Tables.table(front.network(), task("a", "web", 11),
+                task("b", "db", 14), task("c", "web", 15)), "db");
+        follow(with(table, 4, "b_db", "db"));
+        for (String name : List.of("db", "DB", "tasks.db", "db.front", "tasks.db.front")) {
+            assertEquals("[]", addresses(CLIENT, name).toString(), name);
+            assertEquals("[10.0.1.14]", addresses("10.0.1.15", name).toString(), name);
+        }
+        assertEquals("[10.0.1.14]", addresses(CLIENT, "b_db").toString());
+        follow(with(table, 3, "a_db", "db"));
+        assertEquals("[10.0.1.3]", addresses(CLIENT, "db").toString(), "with the label");
+        follow(table.with(List.of(task("a", "db", 12)), List.of()));
+        assertEquals("[10.0.1.12]", addresses(CLIENT, "db").toString(), "with a task");
+    }
+
+    @Test void serviceOutsideAllStacksMayStandInForOneWithoutATask() {
+        follow(reserving(Tables.table(front.network(), task("a", "app", 11), task("b", "web", 14),
+                Tables.web(2, "10.0.1.12", 2, "10.0.1.2")), "web"));
+        assertEquals("[10.0.1.2]", addresses(CLIENT, "web").toString());
+    }
+
+    @Test void furtherAliasOfALabelledServiceWithoutTasksGivesWayToAnotherStack() {
+        NetworkTable table = reserving(Tables.table(front.network(), task("a", "web", 11),
+                task("b", "db", 14), Tables.web(2, "10.0.1.12", 2, "")), "pg");
+        follow(with(with(table, 3, "a_pg", "db", "pg"), 4, "a_host2", "host2"));
         assertEquals("[10.0.1.14]", addresses(CLIENT, "db").toString());
         assertEquals("[10.0.1.12]", addresses(CLIENT, "host2").toString());
     }
