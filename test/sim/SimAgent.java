@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import sim.oracles.Violation;
 import swarm.core.agent.Agent;
 import swarm.core.agent.AgentConfig;
@@ -80,14 +81,14 @@ public final class SimAgent {
     }
 
     /// A host's kernel answers while it has power, whether or not its daemon runs.
-    private void probe(List<Peer> peers) {
+    private void probe(List<Peer> peers, Function<List<NodeId>, AgentInput> result) {
         List<NodeId> answered = host.world.hosts().stream().filter(other -> other.powered()
                 && host.world.network.isOpen(host, other)
                 && host.world.network.isOpen(other, host))
                 .map(other -> other.node)
                 .filter(node -> peers.stream().anyMatch(peer -> peer.node().equals(node))).toList();
         host.later(answered.size() < peers.size() ? PROBE_US : 1_000,
-                () -> step(new AgentInput.Probed(answered, List.of())));
+                () -> step(result.apply(answered)));
     }
 
     /// The agent's thread gets no turn from now on, or again.
@@ -195,7 +196,10 @@ public final class SimAgent {
             }
             case AgentOutput.Traffic(RouteOutput.SaveNumbers save) ->
                 host.savedNumbers = save.saved();
-            case AgentOutput.Traffic(RouteOutput.Probe probe) -> probe(probe.peers());
+            case AgentOutput.Traffic(RouteOutput.Probe probe) ->
+                probe(probe.peers(), up -> new AgentInput.Probed(up, List.of()));
+            case AgentOutput.Traffic(RouteOutput.ProbeHosts probe) ->
+                probe(probe.peers(), AgentInput.HostsProbed::new);
             case AgentOutput.Traffic(RouteOutput.AwaitNetworks(long number)) -> {
                 Runnable connect = host.engine.connectBridges();
                 host.later(host.random.nextLong(APPLY_US), () -> {

@@ -44,6 +44,9 @@ public sealed interface AgentInput {
     /// carries packets to them and back.
     record Probed(List<NodeId> answered, List<NodeId> filtered) implements AgentInput { }
 
+    /// The answer to `RouteOutput.ProbeHosts`: the nodes whose hosts are up.
+    record HostsProbed(List<NodeId> up) implements AgentInput { }
+
     /// The host's addresses and MTU as they are now.
     record DataPathRead(DataPath path) implements AgentInput { }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.DataWait;
+import swarm.core.model.HostProbe;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.model.Slot;
@@ -11,6 +12,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.planner.Action.Wait;
+import swarm.core.slots.LostWriters;
 import swarm.core.slots.SlotFacts;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
@@ -125,11 +127,22 @@ public record SlotWait(SlotState slot, Task task, Wait reason) {
         for (Task writer : writers) {
             Optional<Node> node = slot.view().nodeOf(writer);
             if (node.isPresent() && !node.get().reports() && !node.get().drained()) {
+                boolean isUp =
+                        LostWriters.hostOf(node.get(), slot, facts.next()) == HostProbe.ANSWERS;
                 DataWait wait = facts.lostWait(node.get());
-                return Optional.of(dataInUse(writer, node.get(), wait.until()));
+                return Optional.of(isUp ? dataInUseOnLiveHost(writer, node.get())
+                        : dataInUse(writer, node.get(), wait.until()));
             }
         }
         return Optional.empty();
+    }
+
+    private Problem dataInUseOnLiveHost(Task writer, Node node) {
+        String until = "only if the host stops answering, or the node is drained or removed";
+        return dataInUse(writer, node, until).withRemedy("Start the "
+                + (node.down() ? "daemon" : "engine") + " on " + node.description().hostname()
+                + ". Or stop the task's container there, and run `swarm node update "
+                + "--availability drain " + slot.view().nameOrId(node) + "`.");
     }
 
     private Problem dataInUse(Task writer, Node node, String until) {

@@ -46,6 +46,7 @@ public final class Dispatcher implements ControlLoop {
 
     private final Liveness liveness = new Liveness();
     private final FlapDamping damping = new FlapDamping();
+    private final LostHosts lostHosts = new LostHosts();
 
     /// By node, from its registration until it is down, deleted or registers again.
     private final SortedMap<NodeId, NodeSession> sessions = new TreeMap<>();
@@ -96,6 +97,7 @@ public final class Dispatcher implements ControlLoop {
         for (Node node : view.nodes()) {
             if (node.down()) {
                 liveness.down(node.id(), moment.nowMs());
+                lostHosts.onNode(node);
             } else {
                 liveness.unheard(node.id(), moment.nowMs(), periodMs);
                 awaitIfStopping(node.id(), node.description(), moment.nowMs());
@@ -159,6 +161,7 @@ public final class Dispatcher implements ControlLoop {
     /// Ends the session of a node that leaves: it is down at once, and its silence is not a
     /// failure. If it joins again, it gets the deadline of a new node.
     private void follow(Node node, Node before) {
+        lostHosts.onNode(node);
         if (node.left()) {
             endSession(node.id());
             liveness.left(node.id());
@@ -263,6 +266,7 @@ public final class Dispatcher implements ControlLoop {
         fresh.clear();
         List<Change> changes = new ArrayList<>();
         register(latestView, moment);
+        lostHosts.decide(latestView, sessions, moment.nowMs(), changes);
         markSilentDown(latestView, moment, changes);
         describe(latestView, changes);
         statuses(latestView, moment, changes);
@@ -283,6 +287,7 @@ public final class Dispatcher implements ControlLoop {
             sendAssignments(committed, now);
             releaseWithdrawnTasks(committed, now);
         }
+        outgoing.addAll(lostHosts.takeRequests());
         List<Outgoing> messages = List.copyOf(outgoing);
         outgoing.clear();
         return messages;
@@ -330,7 +335,7 @@ public final class Dispatcher implements ControlLoop {
         boolean pending = !registering.isEmpty() || !fresh.isEmpty()
                 || busy.values().stream().anyMatch(NodeSession::pending);
         long sendAt = Math.min(batches.deadline(), fullSets.deadline());
-        return pending ? 0 : Math.min(liveness.deadline(), sendAt);
+        return pending ? 0 : Math.min(Math.min(liveness.deadline(), lostHosts.deadline()), sendAt);
     }
 
     /// Updates the managers' addresses. Checks the nodes once per change, not once per session.
@@ -388,6 +393,7 @@ public final class Dispatcher implements ControlLoop {
                 fullSets.onAcknowledged(from.node());
             }
             case AgentMessage.RoutesApplied applied -> session.routes.onConfirmed(applied.round());
+            case AgentMessage.HostsProbed report -> lostHosts.onReport(from.node(), report);
         }
     }
 
@@ -444,8 +450,10 @@ public final class Dispatcher implements ControlLoop {
             liveness.down(id, moment.nowMs());
             damping.lost(id, moment.nowMs());
             endSession(id);
-            latestView.node(id).ifPresent(node -> changes.add(new Change.Update(node.withStatus(
-                    new Node.Status(Node.State.DOWN, silence(node), node.status().addr())))));
+            latestView.node(id).map(node -> node.withStatus(
+                    new Node.Status(Node.State.DOWN, silence(node), node.status().addr())))
+                    .map(down -> LostHosts.withFirstResult(down, latestView))
+                    .ifPresent(down -> changes.add(new Change.Update(down)));
         }
     }
 

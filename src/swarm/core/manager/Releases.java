@@ -109,8 +109,9 @@ final class Releases {
 
     /// Returns an agent's message without the stored fields that some manager cannot read.
     Optional<AgentMessage.ToManager> readable(View latestView, AgentMessage.ToManager message) {
-        // Heartbeats are many, and nothing of them is stored.
-        boolean passes = message instanceof AgentMessage.Heartbeat;
+        // Heartbeats are many, and nothing of them is stored. Every release can store a HostProbe.
+        boolean passes = message instanceof AgentMessage.Heartbeat
+                || message instanceof AgentMessage.HostsProbed;
         return passes || latestView.release() == Since.RELEASE ? Optional.of(message)
                 : readable(latestView, AgentMessage.ToManager.class, message);
     }

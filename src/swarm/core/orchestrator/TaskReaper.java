@@ -14,6 +14,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.core.slots.LostWriters;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
@@ -132,8 +133,11 @@ public final class TaskReaper implements ControlLoop {
     }
 
     /// Returns whether the task has ended, or was told to end and will not report it soon because
-    /// it has no node or its node is down or removed.
+    /// it has no node or its node is down or removed. A writer on a host that answers is not dead.
     private static boolean dead(Task task, View view) {
+        if (LostWriters.isAwaited(task, view)) {
+            return false;
+        }
         boolean lost = view.nodeOf(task).map(Node::down).orElse(true);
         return task.state().terminal() || task.shouldStop()
                 && (lost || task.state().before(TaskState.ASSIGNED));

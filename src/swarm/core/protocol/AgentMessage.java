@@ -100,6 +100,10 @@ public sealed interface AgentMessage {
     /// Answers [ConfirmRoutes], once the node has applied the tables that it received before.
     @Since(3) record RoutesApplied(String session, long round) implements ToManager { }
 
+    /// Answers [ProbeHosts]. A node that this one cannot probe is in neither list.
+    @Since(13) record HostsProbed(String session, List<NodeId> answered, List<NodeId> silent)
+            implements ToManager { }
+
     /// Reports that the node cannot send the image that was requested as `stream`.
     @Since(2) record NoImage(String stream) implements ToManager {
         @Override public String session() {
@@ -189,6 +193,9 @@ public sealed interface AgentMessage {
 
     /// Requests [RoutesApplied], because a task waits until no node routes clients to it.
     @Since(3) record ConfirmRoutes(String session, long round) implements ToAgent { }
+
+    /// Requests [HostsProbed] for nodes that are down, and whose tasks may still write.
+    @Since(13) record ProbeHosts(String session, List<NodeId> nodes) implements ToAgent { }
 
     /// All tasks of the node that should stop, but to which some node may still route clients. Sent
     /// before the task changes that stop them.

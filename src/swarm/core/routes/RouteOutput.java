@@ -27,6 +27,9 @@ public sealed interface RouteOutput {
     /// Find out which of the peers the tunnel reaches, and answer with `AgentInput.Probed`.
     record Probe(Peer self, List<Peer> peers) implements RouteOutput { }
 
+    /// Find out which of the peers' hosts are up, and answer with `AgentInput.HostsProbed`.
+    record ProbeHosts(Peer self, List<Peer> peers) implements RouteOutput { }
+
     /// Apply the tables to the bridges that exist now, and answer with
     /// `AgentInput.NetworksApplied`, also if that has failed.
     record AwaitNetworks(long number) implements RouteOutput { }

@@ -301,6 +301,8 @@ public final class AgentLoop implements AutoCloseable {
             case RouteOutput.SaveNumbers save -> node.traffic().save(save.saved());
             case RouteOutput.Probe probe ->
                 Thread.ofVirtual().name("probe").start(() -> perform(probe));
+            case RouteOutput.ProbeHosts probe ->
+                Thread.ofVirtual().name("probe-hosts").start(() -> perform(probe));
             case RouteOutput.AwaitNetworks await ->
                 Thread.ofVirtual().name("await-networks").start(() -> perform(await));
         }
@@ -309,6 +311,11 @@ public final class AgentLoop implements AutoCloseable {
     private void perform(RouteOutput.Probe probe) {
         Prober.Result result = node.traffic().overlay.probe(probe.self(), probe.peers());
         mailbox.put(new AgentInput.Probed(result.answered(), result.filtered()));
+    }
+
+    private void perform(RouteOutput.ProbeHosts probe) {
+        mailbox.put(new AgentInput.HostsProbed(
+                node.traffic().overlay.hostsUp(probe.self(), probe.peers())));
     }
 
     private void perform(RouteOutput.AwaitNetworks await) {

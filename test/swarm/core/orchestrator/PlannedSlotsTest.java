@@ -343,9 +343,9 @@ final class PlannedSlotsTest extends AppStories {
         db.leader.report(db.newest(), TaskState.READY);
         assertTrue(db.leader.current(db.first).shouldStop());
         db.describeEngine(_ -> Node.Engine.in("no answer"));
-        db.leader.pass(10_000);
+        db.leader.pass(600_000);
         assertEquals(TaskState.READY, db.newest().desiredState());
-        db.leader.pass(60_000);
+        db.leader.report(db.first, TaskState.SHUTDOWN);
         assertEquals(TaskState.RUNNING, db.newest().desiredState());
     }
 

@@ -60,6 +60,7 @@ class AgentMessageTest {
                         new AgentMessage.StatusReport(new TaskId("t2"), failed.withAppliedAt(AT)))),
                 new AgentMessage.AssignmentsAck("s", 0),
                 new AgentMessage.RoutesApplied("s", 4),
+                new AgentMessage.HostsProbed("s", List.of(new NodeId("n2")), List.of()),
                 new AgentMessage.UpdateVolumes("s",
                         new TreeMap<>(Map.of("rows", new Volume.Driver("local", 7, true, false)))),
                 new AgentMessage.NoImage("stream"));
@@ -97,6 +98,7 @@ class AgentMessageTest {
                         new TaskId("t1"), new ServiceId("s1"), "c1")),
                 new LogOptions(true, false, true, false, "1", "2", "all", true)),
                 new AgentMessage.ConfirmRoutes("s", 4),
+                new AgentMessage.ProbeHosts("s", List.of(new NodeId("n2"))),
                 new AgentMessage.StillRouted("s", List.of(new TaskId("t1"))),
                 new AgentMessage.ServeContainer("stream", "10.0.0.2:2377", "node1"),
                 new AgentMessage.SendImage("stream", "10.0.0.2:2377", "app:1", false),

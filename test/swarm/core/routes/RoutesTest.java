@@ -21,10 +21,12 @@ import swarm.core.model.Peer;
 import swarm.core.model.PortAddresses;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Problem;
+import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
 import swarm.core.protocol.AgentMessage;
+import swarm.core.scheduler.LeaderFixture;
 import swarm.json.JsonException;
 import swarm.net.kernel.Tables;
 
@@ -60,6 +62,37 @@ class RoutesTest {
         routes.onBackends(
                 new AgentMessage.PortBackends(true, List.of(backend(2), backend(3)), List.of()));
         routes.onNetworks(new AgentMessage.Networks(true, 4_789, List.of()));
+    }
+
+    private void sendPeersOnly(Peer... peers) {
+        routes.onPeers(new AgentMessage.Peers(true, List.of(peers), List.of(), false));
+        routes.onNetworks(new AgentMessage.Networks(true, 4_789, List.of()));
+    }
+
+    private boolean hasTunnelAfter(int seconds) {
+        pass(seconds);
+        return set.orElseThrow().tables().forwarding().isPresent();
+    }
+
+    @Test void nodeWithDataHasTheTunnelIfAnotherCouldProbeIt() {
+        Task db = TestObjects.task("t1", "n1", LeaderFixture.replicated("db", 1,
+                "'ContainerSpec':{'Image':'i','Mounts':[{'Source':'/srv'}]}", "")
+                .taskTemplate().container(), RestartPolicy.DEFAULTS);
+        sendPeersOnly(TestObjects.peer(1, false));
+        routes.observe(db, TaskState.RUNNING, Optional.empty());
+        assertFalse(hasTunnelAfter(1));
+        sendPeersOnly(TestObjects.peer(1, false), TestObjects.peer(2, false));
+        assertTrue(hasTunnelAfter(1));
+        routes.observe(db, TaskState.SHUTDOWN, Optional.empty());
+        assertFalse(hasTunnelAfter(5));
+    }
+
+    @Test void nodeHasTheTunnelWhileItIsAskedToProbe() {
+        sendPeersOnly(TestObjects.peer(1, false), TestObjects.peer(2, false));
+        assertFalse(hasTunnelAfter(1));
+        routes.probeHosts(new AgentMessage.ProbeHosts("s", List.of(N2)), now);
+        assertTrue(hasTunnelAfter(10));
+        assertFalse(hasTunnelAfter(10));
     }
 
     /// Lets seconds pass in which these nodes answer probes.
