@@ -77,6 +77,19 @@ final class SlotAddressesTest {
         assertEquals(second, addresses());
     }
 
+    @Test void taskWithAnotherVolumeLeavesTheAddressesToOneThatHangsInItsStart() {
+        leader.setStatus(spare, Node.Availability.PAUSE);
+        leader.report(running(), TaskState.FAILED);
+        leader.report(newest(), TaskState.READY);
+        leader.pass(10_000);
+        leader.report(newest(), TaskState.STARTING);
+        leader.update(DB, DataFixture.mounting("{'Type':'volume','Source':'new','Target':'/d'}", 1,
+                "i", attachments("a", "b"), ""));
+        List<String> second = addresses(newest());
+        assertEquals(2, second.size());
+        assertTrue(second.stream().noneMatch(first::contains), second.toString());
+    }
+
     @Test void slotKeepsItsAddressesIfAPortIsTaken() {
         failNextStart(false, "listen tcp4 0.0.0.0:80: bind: address already in use");
         assertEquals(first, addresses());
