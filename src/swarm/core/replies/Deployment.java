@@ -56,10 +56,13 @@ public record Deployment(Stage stage, boolean rolledBack, String cause, Counts c
             return task.status().state() == TaskState.PREPARING ? "waiting" : "last failure";
         }
 
-        /// Returns which task it is, where it ran, and its error.
+        /// Returns which task it is, where it ran, and its error without a remedy.
         public String text() {
             String end = task.status().state() == TaskState.COMPLETE ? "exited with 0" : "stopped";
             String error = task.status().err().isEmpty() ? end : task.status().err();
+            if (task.has(Problem.Kind.DATA_AWAITED)) {
+                error = task.problem().orElseThrow().cause();
+            }
             return "task" + (task.slot() > 0 ? " " + task.slot() : "")
                     + (hostname.isEmpty() ? "" : " on " + hostname) + ": " + error;
         }
