@@ -9,9 +9,6 @@ import sim.SimHost;
 /// What a user expects of one slot, from the operations so far and from its containers. An
 /// operation allows exceptions, which last until the swarm is at rest again.
 public final class ExpectedSlot {
-    /// A slot has a new home when its task has run there for this time.
-    public static final long NEW_HOME_MS = 30_000;
-
     /// Whether the slot gets a container when it has none. MAY needs an end of its last task that
     /// can have finished the slot, and is decided by the next rest.
     enum Runs { MUST, MAY, NEVER }
@@ -62,11 +59,9 @@ public final class ExpectedSlot {
     /// Whether its host was away for so long that an update need not wait for it.
     public boolean longAway;
     /// Until when it may start away from its home, in virtual ms.
-    long mayLeaveUntil;
-    /// Whether the constraints of an update exclude its home, until a rollback.
-    public boolean excluded;
-    /// Whether it may have run elsewhere for long enough to have a new home.
-    public boolean mayStayAway;
+    private long mayLeaveUntil;
+    /// The host that the constraints of an update exclude, until a rollback; empty if none.
+    public Optional<SimHost> excluded = Optional.empty();
     /// Whether its home has no room for the service's present version.
     public boolean homeIsFull;
     /// The bounds of its next start, in virtual ms.
@@ -105,8 +100,25 @@ public final class ExpectedSlot {
         possibleHomes.clear();
     }
 
-    /// The slot's next start shows whether it has kept its home, or has a new one on this host.
-    public void mayHaveMovedTo(SimHost host) {
+    /// Returns whether a label and an operation allow a start away from the home.
+    boolean mayLeave(long nowMs) {
+        boolean homeIsExcluded = excluded.filter(this::mayHaveDataOn).isPresent();
+        return !service.pinned() && (homeIsExcluded || nowMs < mayLeaveUntil);
+    }
+
+    boolean mayHaveDataOn(SimHost host) {
+        return home.equals(Optional.of(host)) || possibleHomes.contains(host.number);
+    }
+
+    /// The reasons to leave the old home do not hold for the new one.
+    void onArrival(SimHost host) {
+        settleOn(host);
+        mayLeaveUntil = 0;
+    }
+
+    /// The host becomes the home if the managers learn that the task has run there.
+    void onStartAway(SimHost host) {
+        updated |= homeIsFull;
         home.ifPresent(old -> possibleHomes.add(old.number));
         possibleHomes.add(host.number);
         home = Optional.empty();
@@ -114,7 +126,7 @@ public final class ExpectedSlot {
 
     /// A slot that was scaled away has no claim to a volume that another replica has taken since.
     void yieldHome(SimHost host) {
-        if (home.equals(Optional.of(host)) || possibleHomes.contains(host.number)) {
+        if (mayHaveDataOn(host)) {
             home = Optional.empty();
             possibleHomes.clear();
         }
@@ -218,11 +230,9 @@ public final class ExpectedSlot {
         }
     }
 
-    /// Lets the slot run elsewhere between two times. A task that must not be restarted is not
-    /// replaced for its return either, and none returns to a home without room.
-    public void release(long fromMs, long untilMs) {
+    /// Lets the slot start away from its home until a time.
+    public void release(long untilMs) {
         mayLeaveUntil = Math.max(mayLeaveUntil, untilMs);
-        mayStayAway |= untilMs - fromMs >= NEW_HOME_MS || !service.restarts() || homeIsFull;
     }
 
     public void suspendDeadline() {
@@ -258,8 +268,7 @@ public final class ExpectedSlot {
         wasDown = false;
         longAway = false;
         mayLeaveUntil = 0;
-        excluded = false;
+        excluded = Optional.empty();
         homeIsFull = false;
-        mayStayAway = false;
     }
 }

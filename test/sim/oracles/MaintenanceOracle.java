@@ -17,10 +17,11 @@ import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 
 /// Checks the containers and volumes of a `MaintenanceWorld` against each [ExpectedSlot]. Of the
-/// managers' state it knows only the node and the desired state of each task.
+/// managers' state it knows only the node, the state and the desired state of each task.
 /// - A container is stopped or doubled only if an operation has given a reason.
 /// - A slot that has finished does not run again.
-/// - A slot with local data starts at its home.
+/// - A slot with local data starts at its home, unless a label lets it leave. It then has a new
+///   home as soon as it has run.
 /// - A volume has no two writers, unless the user has asked for them.
 /// - A replacement starts neither too early nor too late.
 /// - At rest each service has its containers, in its last version.
@@ -78,8 +79,6 @@ public final class MaintenanceOracle {
     public final List<Workload> services = new ArrayList<>();
     /// The events since the last rest.
     public final List<Event> events = new ArrayList<>();
-    /// Whether the swarm's spec pins the slots with a named volume.
-    public boolean pinVolumes;
     private final ClusterWorld world;
     private final Consumer<String> log;
     private final List<ExpectedSlot> slots = new ArrayList<>();
@@ -133,9 +132,7 @@ public final class MaintenanceOracle {
         for (Allowance allowance : exceptions) {
             Optional<SimHost> host = Optional.of(allowance.host);
             for (ExpectedSlot slot : slots) {
-                boolean isHome = slot.home.equals(host)
-                        || slot.possibleHomes.contains(allowance.host.number);
-                boolean atHome = slot.runs != Runs.NEVER && isHome;
+                boolean atHome = slot.runs != Runs.NEVER && slot.mayHaveDataOn(allowance.host);
                 if (atHome || slot.nextHost.equals(host)) {
                     allowance.exception.accept(slot);
                 }
@@ -162,6 +159,9 @@ public final class MaintenanceOracle {
             }
             return;
         }
+        if (task.state() == TaskState.RUNNING && running.containsKey(task.containerName())) {
+            onReportedRunning(running.get(task.containerName()));
+        }
         if (task.state().after(TaskState.STARTING) || running.containsKey(task.containerName())) {
             return;
         }
@@ -176,6 +176,13 @@ public final class MaintenanceOracle {
         });
     }
 
+    private void onReportedRunning(Run run) {
+        if (run.slot.possibleHomes.contains(run.host.number)) {
+            run.slot.onArrival(run.host);
+            renewExceptions();
+        }
+    }
+
     /// Lets the program of a container fail. One that is being stopped uses up no attempt.
     public void crash(Run run) {
         run.host.engine.kill(run.container.name());
@@ -185,10 +192,9 @@ public final class MaintenanceOracle {
             onInterruption(run);
             return;
         }
-        boolean returns = run.slot.isAwayOn(run.host) && !run.slot.mayStayAway;
         // Without its engine, a node cannot tell a crash from the engine's own doing.
         boolean unexplained = world.ms() < run.host.engine.downUntil;
-        run.slot.onFailure(world.ms(), returns || run.isDisplaced() || unexplained);
+        run.slot.onFailure(world.ms(), run.isDisplaced() || unexplained);
         if (run.slot.lost && run.isDisplaced()) {
             run.slot.unseenFailures.add(run.host);
         }
@@ -222,7 +228,7 @@ public final class MaintenanceOracle {
         long copies = world.hosts().stream()
                 .filter(host -> host.engine.volumes().names().contains(service.name())).count();
         boolean isSingle = service.job() || service.slots(0) == 1;
-        Violation.unless(service.pinned(pinVolumes) && isSingle && !slot.hasHome() && copies > 1,
+        Violation.unless(service.pinned() && isSingle && !slot.hasHome() && copies > 1,
                 slot.name + " waits for a choice without a reason");
         return slot;
     }
@@ -244,9 +250,8 @@ public final class MaintenanceOracle {
                 run + " runs again after it has finished");
         Violation.unless(world.ms() >= slot.startFrom, run + " starts before its restart delay");
         if (slot.isAwayOn(run.host) || !slot.mayBeAtHomeOn(run.host)) {
-            Violation.unless(slot.excluded || world.ms() < slot.mayLeaveUntil,
-                    run + " starts without its data");
-            slot.mayLeaveUntil = Workload.FOREVER;
+            Violation.unless(slot.mayLeave(world.ms()), run + " starts without its data");
+            slot.onStartAway(run.host);
         } else if (slot.service.local()) {
             slot.settleOn(run.host);
         }
@@ -326,17 +331,13 @@ public final class MaintenanceOracle {
     private boolean mayStop(Run run) {
         ExpectedSlot slot = run.slot;
         return slot.service.removed || slot.surplus || slot.replaced.contains(run.container.name())
-                || run.isDisplaced() || slot.isAwayOn(run.host) || mayYieldToOld(run);
+                || run.isDisplaced() || mayYieldToOld(run);
     }
 
     /// A task with the restart condition `none` is not repeated when it has lost its host. Only a
     /// global service returns with the host.
     private void onInterruption(Run run) {
         ExpectedSlot slot = run.slot;
-        if (!slot.service.restarts() && run.current() && slot.isAwayOn(run.host)) {
-            // The home is back before the new task has taken over. The update pauses.
-            slot.mayStayOutdated |= slot.updated;
-        }
         if (slot.service.restarts() || !run.isDisplaced()) {
             return;
         }
@@ -381,9 +382,6 @@ public final class MaintenanceOracle {
                     || !run.current() && !(run.slot.mayStayOutdated && paused.test(service))) {
                 return Optional.of(run + " still runs");
             }
-            if (!run.slot.mayStayAway && run.slot.isAwayOn(run.host)) {
-                return Optional.of(run + " has not returned to its data");
-            }
         }
         return services.stream().filter(service -> !service.removed && !isComplete(service))
                 .findFirst().map(service -> service.name() + " has too few or too many containers");
@@ -398,19 +396,9 @@ public final class MaintenanceOracle {
         return filled.size() <= wanted && filled.size() + finished >= wanted;
     }
 
-    /// Whether a slot has started away from its home since the last rest.
-    public boolean anyMoved() {
-        return events.stream().anyMatch(event -> event.run.slot.isAwayOn(event.run.host));
-    }
-
-    /// Ends all exceptions. A slot is now at home where it runs. If it has run on several hosts
-    /// and has ended, its next start shows which of them counts. The program of a service
-    /// that ends by itself never runs for long enough to change a known home.
+    /// Ends all exceptions. A slot is now at home where it runs. If it has ended before it was
+    /// reported from another host, its next start shows which of them counts.
     public void onRest() {
-        events.stream().map(Event::run)
-                .filter(run -> run.slot.isAwayOn(run.host) || !run.slot.mayBeAtHomeOn(run.host))
-                .filter(run -> run.slot.service.job() || !run.slot.service.ends())
-                .forEach(run -> run.slot.mayHaveMovedTo(run.host));
         slots.stream().filter(slot -> slot.runs == Runs.MAY)
                 .forEach(slot -> slot.runs = Runs.NEVER);
         for (Run run : running.values()) {

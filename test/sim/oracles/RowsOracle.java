@@ -8,8 +8,9 @@ import sim.SimHost;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Mount;
 
-/// The user's promise about volumes: a program reads back the rows that were last written to its
-/// volume, or the operator was told. And two databases never write to one directory.
+/// The user's promise about volumes: no program starts on an empty or older copy of its volume,
+/// unless a command or a label has asked for that. A notice is no excuse. And two databases never
+/// write to one directory.
 ///
 /// It sees only the engines' containers and volumes, and knows nothing of slots or homes.
 public final class RowsOracle {
@@ -20,6 +21,10 @@ public final class RowsOracle {
     public record Opening(String container, SimHost host, String volume, boolean writes) {
         public String service() {
             return container.substring(0, container.indexOf('.'));
+        }
+
+        private boolean isGlobal() {
+            return container.contains(".node");
         }
 
         private String directory() {
@@ -35,6 +40,10 @@ public final class RowsOracle {
     /// The newest row in each directory, and the last one that was written to each volume.
     private final TreeMap<String, Integer> newest = new TreeMap<>();
     private final TreeMap<String, Integer> lastWritten = new TreeMap<>();
+    /// The volumes whose rows a command or a label lets programs leave, until the next rest.
+    private final TreeSet<String> released = new TreeSet<>();
+    /// The openings whose start was checked.
+    private final TreeSet<String> started = new TreeSet<>();
     /// The number of rows so far.
     private int rows;
 
@@ -50,7 +59,7 @@ public final class RowsOracle {
     /// volume on each host, so it counts only while it has a single container.
     public List<Opening> openings() {
         List<Opening> all = hosts.stream().flatMap(host -> openings(host).stream()).toList();
-        return all.stream().filter(one -> !one.container.contains(".node") || all.stream()
+        return all.stream().filter(one -> !one.isGlobal() || all.stream()
                 .filter(other -> other.service().equals(one.service())).count() == 1).toList();
     }
 
@@ -67,29 +76,37 @@ public final class RowsOracle {
     }
 
     /// Must be called whenever a container of the host may have started.
-    public void checkWriters(SimHost host) {
+    public void observe(SimHost host) {
         TreeSet<String> written = new TreeSet<>();
         for (Opening opening : openings(host)) {
             Violation.unless(!opening.writes || written.add(opening.volume),
                     "two databases write to " + opening.directory());
+            if (started.add(opening.toString()) && !opening.isGlobal()) {
+                Violation.unless(hasRows(host, opening.volume) || released.contains(opening.volume),
+                        opening + " starts without its rows");
+            }
         }
     }
 
+    /// Notes that a command or a label lets programs leave the rows of these volumes.
+    public void release(List<String> volumes) {
+        released.addAll(volumes);
+    }
+
     /// Returns the running programs that lack the last rows of their volumes.
-    public List<Opening> lackingRows() {
+    private List<Opening> lackingRows() {
         return openings().stream().filter(opening -> !hasRows(opening.host, opening.volume))
                 .toList();
     }
 
-    public SimHost hostWithRows(String volume) {
-        return hosts.stream().filter(host -> hasRows(host, volume)).findFirst().orElseThrow();
+    /// Checks that all programs have their rows, and ends the exceptions.
+    public void onRest() {
+        Violation.unless(lackingRows().isEmpty(), () -> "rows are missing in " + lackingRows());
+        released.clear();
     }
 
-    /// Returns the hosts to which Docker's spread may send the first task of a service.
-    public List<SimHost> emptiestHosts() {
-        int fewest = hosts.stream().mapToInt(host -> host.engine.running("").size()).min()
-                .orElseThrow();
-        return hosts.stream().filter(host -> host.engine.running("").size() == fewest).toList();
+    public SimHost hostWithRows(String volume) {
+        return hosts.stream().filter(host -> hasRows(host, volume)).findFirst().orElseThrow();
     }
 
     boolean hasRows(SimHost host, String volume) {

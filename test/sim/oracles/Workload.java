@@ -145,16 +145,17 @@ public final class Workload {
                 .anyMatch(mount -> mount.asObj().str("Source").contains("{{"));
     }
 
-    public boolean pinned(boolean pinVolumes) {
+    /// Whether a slot waits for its home. Only a label lets it leave.
+    public boolean pinned() {
         String label = spec.obj("Labels").str("swarm.data");
-        return local() && (label.equals("pinned")
-                || label.isEmpty() && pinVolumes && data == Data.VOLUME);
+        boolean waitEnds = spec.obj("Labels").str("swarm.data-wait").endsWith("s");
+        return local() && (label.isEmpty() ? !waitEnds : label.equals("pinned"));
     }
 
     /// Returns how long a task waits for its lost node.
-    public long waitMs(boolean pinVolumes) {
+    public long waitMs() {
         String label = spec.obj("Labels").str("swarm.data-wait");
-        boolean staysForItsNode = restarts() && (global() || pinned(pinVolumes));
+        boolean staysForItsNode = restarts() && (global() || pinned());
         if (staysForItsNode || label.equals("forever")) {
             return FOREVER;
         }

@@ -18,7 +18,7 @@ final class ClusterSimulationSlow {
         run(1);
     }
 
-    /// Among faults, a task rarely runs long enough to move its slot's home before a rollback.
+    /// Among faults, a slot nearly always has a reason to leave its node.
     @Test void slotsStayWithTheirDataWithoutFaults() {
         for (long seed = 1; seed <= DATA_SEEDS; seed++) {
             ClusterWorld world = new ClusterWorld(seed);

@@ -189,14 +189,9 @@ public final class ClusterWorld extends World {
         before.requireSame(RunningContainers.of(this));
     }
 
-    private String whyNotAtRest() {
-        return dataOracles.stream().flatMap(its -> its.whyNotAtRest().stream()).findFirst()
-                .orElseGet(oracle::whyNotAtRest);
-    }
-
     void awaitRest(String since) {
         long began = time.nowUs();
-        String reason = whyNotAtRest();
+        String reason = oracle.whyNotAtRest();
         long patienceUs = PATIENCE_US;
         while (!reason.isEmpty()) {
             long waitedUs = time.nowUs() - began;
@@ -207,7 +202,7 @@ public final class ClusterWorld extends World {
             Violation.unless(waitedUs < patienceUs,
                     "not at rest " + waitedUs / SECOND_US + " s after " + since + ": " + reason);
             time.runFor(100_000);
-            reason = whyNotAtRest();
+            reason = oracle.whyNotAtRest();
         }
         timeline.add(time.nowUs(), new MemberId(0), "rest");
         oracle.checkAtRest();

@@ -1,30 +1,25 @@
 package sim.worlds;
 
 import java.util.List;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import sim.SimHost;
 import sim.SimManager;
 import sim.oracles.DataOracle;
-import swarm.core.engine.Container;
-import swarm.core.model.Service;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Task;
 import swarm.core.store.View;
 import swarm.json.Json;
 
 /// A user of services whose tasks must not be replaced carelessly. The user updates them, scales
-/// them to 0 and back, and sends them away from their data with a constraint until a rollback.
-/// - `db` has a volume for each slot, and waits long for a lost node.
+/// them to 0 and back, and excludes one of their hosts with a constraint until a rollback.
+/// - `db` has a volume for each slot. It stays with that, or a label lets it leave after long.
 /// - `cache` moves after a few seconds. One host at a time rejects its tasks.
-/// - `rows` moves as soon, but its program exits on an empty volume.
 /// - `files` writes to shared storage.
 /// - `slow` has no data, and takes more than a minute to stop.
 public final class DataUser {
     private static final long NEXT_US = 12_000_000;
-    private static final long POLL_US = 1_000_000;
-    /// How long a program runs that does not find its data, at least.
-    private static final long EMPTY_US = 2_000_000;
-    /// A late rollback comes after the tasks have had the time to prove themselves elsewhere.
-    private static final long LATE_ROLLBACK_US = 40_000_000;
+    private static final long POLL_US = 3_000_000;
+    private static final long FOREVER = Long.MAX_VALUE;
     private static final String SLOW_GRACE_NS = "70000000000";
 
     public enum Mount { VOLUME, SHARE, NONE }
@@ -32,8 +27,9 @@ public final class DataUser {
     /// A service. `patienceUs` is the part of its wait that the oracle demands, because the clocks
     /// of hosts leap. It `overlaps` if its order is start-first.
     public record Plan(String name, Mount mount, long patienceUs, boolean overlaps) {
-        public boolean needsData() {
-            return name.equals("rows");
+        /// Whether only the user can part a slot from its data.
+        public boolean isPinned() {
+            return mount == Mount.VOLUME && patienceUs == FOREVER;
         }
 
         long replicas() {
@@ -44,10 +40,6 @@ public final class DataUser {
     private final ClusterWorld world;
     private final Users users;
     private final RandomGenerator random;
-    /// Since when each container runs on an empty volume, by host and id, in virtual µs.
-    private final TreeMap<String, Long> empty = new TreeMap<>();
-    /// The earliest time of the rollback of each service that has a constraint, in virtual µs.
-    private final TreeMap<String, Long> rollbacks = new TreeMap<>();
 
     DataUser(ClusterWorld world, Users users, RandomGenerator random) {
         this.world = world;
@@ -55,33 +47,35 @@ public final class DataUser {
         this.random = random;
     }
 
-    /// Creates three of the services, to keep a seed short.
     void begin() {
-        if (random.nextBoolean()) {
-            create("db", Mount.VOLUME, "", 60_000_000);
+        if (random.nextInt(3) == 0) {
+            create("db", Mount.VOLUME, Json.obj().with("swarm.data", "local"), 60_000_000);
         } else {
-            create("db", Mount.VOLUME, "forever", Long.MAX_VALUE);
+            create("db", Mount.VOLUME, random.nextBoolean() ? Json.obj() : waiting("forever"),
+                    FOREVER);
+            moveLater("db");
         }
+        create("cache", Mount.VOLUME, waiting("2s"), 0);
         if (random.nextBoolean()) {
-            create("cache", Mount.VOLUME, "2s", 0);
             rejectLater();
-        } else {
-            exitWithoutData(create("rows", Mount.VOLUME, "1s", 0));
         }
         switch (random.nextInt(5)) {
-            case 0 -> create("slow", Mount.NONE, "", 0);
-            case 1, 2 -> create("files", Mount.SHARE, "forever", Long.MAX_VALUE);
-            default -> create("files", Mount.SHARE, "1s", 0);
+            case 0 -> create("slow", Mount.NONE, Json.obj(), 0);
+            case 1, 2 -> create("files", Mount.SHARE, waiting("forever"), FOREVER);
+            default -> create("files", Mount.SHARE, waiting("1s"), 0);
         }
     }
 
-    private DataOracle create(String name, Mount mount, String wait, long patienceUs) {
+    private static Json.Obj waiting(String time) {
+        return Json.obj().with("swarm.data-wait", time);
+    }
+
+    private void create(String name, Mount mount, Json.Obj labels, long patienceUs) {
         boolean slow = mount == Mount.NONE;
         Plan plan = new Plan(name, mount, patienceUs, !slow && random.nextInt(3) == 0);
         Json.Obj spec = Users.onNetwork(Users.spec(name, Users.replicas(plan.replicas()),
                         slow || random.nextBoolean() ? "stubborn" : "run", "any"), !slow)
-                .with("Labels", wait.isEmpty() ? Json.obj()
-                        : Json.obj().with("swarm.data-wait", wait))
+                .with("Labels", labels)
                 .with("UpdateConfig", Users.updateConfig(1, "continue", plan.overlaps()))
                 .with("RollbackConfig", Users.updateConfig(1, "continue", plan.overlaps()));
         Json.Obj volume = Json.obj().with("Type", "volume").with("Target", "/data")
@@ -93,56 +87,41 @@ public final class DataUser {
                 : Users.withContainer(spec, "Mounts", new Json.Arr(List.of(volume)))).text(),
                 _ -> changeLater(plan));
         world.dataOracles.add(new DataOracle(world, plan));
-        return world.dataOracles.getLast();
     }
 
     /// Lets a host of `cache` reject its tasks, now and then another. A repair does not end that.
-    /// But an update keeps the healthy task there, and a rollback insists on the data there, until
-    /// the user has mended the host. The user learns of that host only from a task's error.
+    /// But an update keeps the healthy task there, until the user has mended the host.
     private void rejectLater() {
         world.time.schedule(random.nextLong(3 * NEXT_US), () -> {
             if (!world.calm) {
                 world.hosts().forEach(host -> host.engine.refused.clear());
                 hostOf("cache").engine.refused.add("cache");
             } else {
-                world.hosts().stream().filter(this::blocksCache)
+                world.hosts().stream().filter(host -> !host.engine.running("cache.").isEmpty())
                         .forEach(host -> host.engine.refused.clear());
             }
             rejectLater();
         });
     }
 
-    private boolean blocksCache(SimHost host) {
+    /// Moves the slots whose home was removed. The user has restored a backup on the new host.
+    private void moveLater(String service) {
         View view = world.leader().map(SimManager::view).orElseGet(View::empty);
-        boolean rollsBack = view.serviceNamed("cache").filter(Service::rollingBack).isPresent();
-        boolean isHome = view.slotRecordsOn(host.node).stream()
-                .anyMatch(slot -> slot.serviceName().equals("cache"));
-        boolean isReported = view.tasksOn(host.node).stream().anyMatch(task ->
-                task.serviceName().equals("cache") && !task.status().err().isEmpty());
-        return rollsBack && isHome && isReported || !host.engine.running("cache.").isEmpty();
-    }
-
-    /// Ends the containers of `rows` that have run on an empty volume for a moment.
-    private void exitWithoutData(DataOracle oracle) {
-        long nowUs = world.time.nowUs();
-        for (SimHost host : world.hosts()) {
-            for (Container container : host.engine.containers()) {
-                String[] name = container.name().split("\\.");
-                if (container.alive() && name[0].equals("rows")
-                        && !oracle.findsData(Long.parseLong(name[1]), host.node)
-                        && nowUs - empty.computeIfAbsent(host.number + container.id(), _ -> nowUs)
-                                >= EMPTY_US) {
-                    host.engine.kill(container.name());
-                    host.wakeAgent();
-                }
+        for (Task task : view.serviceNamed(service).map(found -> view.tasksOf(found.id()))
+                .orElse(List.of())) {
+            boolean isHomeless = view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::home)
+                    .filter(home -> view.node(home).isEmpty()).isPresent();
+            if (isHomeless && task.wanted() && task.nodeId().isEmpty()) {
+                users.ask("POST", "/v1.41/services/" + service + "/move?slot=" + task.slot()
+                        + "&node=" + anyHost().node.text(), "{}", _ -> { });
             }
         }
-        world.time.schedule(POLL_US, () -> exitWithoutData(oracle));
+        world.time.schedule(POLL_US, () -> moveLater(service));
     }
 
     private void changeLater(Plan plan) {
         world.time.schedule(1_000_000 + random.nextLong(NEXT_US), () -> {
-            if (!world.calm || plan.needsData()) {
+            if (!world.calm || plan.isPinned()) {
                 users.ask("GET", "/v1.41/services/" + plan.name(), "", answer -> {
                     if (answer.status() == 200) {
                         change(plan, Users.json(answer));
@@ -153,19 +132,15 @@ public final class DataUser {
         });
     }
 
-    /// In a calm, the user only rolls back a service that cannot run under its constraint.
+    /// In a calm, the user only rolls back a service whose constraint may exclude its data.
     private void change(Plan plan, Json.Obj service) {
         Json.Obj spec = service.obj("Spec");
         if (spec.obj("TaskTemplate").obj("Placement").find("Constraints").isPresent()) {
-            long dueUs = rollbacks.computeIfAbsent(plan.name(), _ -> world.time.nowUs()
-                    + (plan.needsData() || random.nextBoolean() ? 0 : LATE_ROLLBACK_US));
-            if (world.calm ? plan.needsData()
-                    : world.time.nowUs() >= dueUs && random.nextBoolean()) {
+            if (world.calm ? plan.isPinned() : random.nextBoolean()) {
                 users.ask("POST", Users.target(service) + "&rollback=previous", spec.text(),
                         _ -> { });
             }
         } else if (!world.calm) {
-            rollbacks.remove(plan.name());
             users.ask("POST", Users.target(service), changed(plan, spec).text(), _ -> { });
         }
     }

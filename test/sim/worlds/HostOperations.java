@@ -170,7 +170,7 @@ final class HostOperations {
     private void allowLoss(SimHost host, long awayMs) {
         long nowMs = cluster.ms();
         oracle.allow(host, slot -> {
-            long waitMs = slot.service.waitMs(oracle.pinVolumes);
+            long waitMs = slot.service.waitMs();
             slot.longAway |= awayMs + RECONNECT_MS > UPDATE_WAIT_MS;
             if (awayMs > DOWN_MS) {
                 slot.onHostDown(host);
@@ -178,8 +178,8 @@ final class HostOperations {
             if (awayMs + RECONNECT_MS > waitMs) {
                 slot.displace(host);
                 slot.lost = true;
-                if (!slot.service.pinned(oracle.pinVolumes)) {
-                    slot.release(nowMs + waitMs, nowMs + awayMs + RECONNECT_MS);
+                if (!slot.service.pinned()) {
+                    slot.release(nowMs + awayMs + RECONNECT_MS);
                 }
             }
         });
@@ -189,13 +189,13 @@ final class HostOperations {
     private List<ExpectedSlot> movable(SimHost host) {
         return oracle.running().stream().filter(run -> alone && run.host() == host)
                 .map(MaintenanceOracle.Run::slot).filter(slot -> slot.service.restarts()
-                        && !slot.service.global() && !slot.service.pinned(oracle.pinVolumes))
+                        && !slot.service.global() && !slot.service.pinned())
                 .toList();
     }
 
     private void expectReplacements(SimHost host, long awayMs) {
         for (ExpectedSlot slot : movable(host)) {
-            long waitMs = slot.service.waitMs(oracle.pinVolumes);
+            long waitMs = slot.service.waitMs();
             long noticeMs = (slot.service.data == Workload.Data.NONE ? 0 : DOWN_MS)
                     + (cluster.leader().orElseThrow().host == host ? ELECTION_MS : 0)
                     + MaintenanceOracle.REACTION_MS;
@@ -256,8 +256,8 @@ final class HostOperations {
 
     private void sendAway(ExpectedSlot slot, SimHost host, long fromMs, long forMs) {
         slot.displace(host);
-        if (!slot.service.pinned(oracle.pinVolumes)) {
-            slot.release(fromMs, fromMs + forMs + MaintenanceOracle.REACTION_MS);
+        if (!slot.service.pinned()) {
+            slot.release(fromMs + forMs + MaintenanceOracle.REACTION_MS);
         }
     }
 
@@ -293,7 +293,7 @@ final class HostOperations {
             world.log("unlabel host " + host.number);
             oracle.allow(host, slot -> {
                 Workload service = slot.service;
-                boolean stays = all && host == last || service.pinned(oracle.pinVolumes);
+                boolean stays = all && host == last || service.pinned();
                 if (!service.constraints().contains(RandomSpecs.LABELLED)) {
                     return;
                 }

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import sim.SimHost;
-import sim.oracles.ExpectedSlot;
 import sim.oracles.MaintenanceOracle;
 import sim.oracles.Violation;
 import sim.oracles.Workload;
@@ -273,10 +272,9 @@ public final class MaintenanceWorld {
     /// task that it was to replace.
     private void configure() {
         int limit = any(variant.shortHistory ? List.of(0, 1) : List.of(3, 5));
-        oracle.pinVolumes = random.nextInt(3) == 0;
-        log("history limit " + limit + ", pin volumes " + oracle.pinVolumes);
+        log("history limit " + limit);
         operator.update("/swarm", "", spec -> spec.with("Orchestration", Json.obj()
-                .with("TaskHistoryRetentionLimit", limit).with("PinVolumes", oracle.pinVolumes)));
+                .with("TaskHistoryRetentionLimit", limit)));
         pass(MaintenanceOracle.REACTION_MS);
         TreeMap<String, Integer> counts = new TreeMap<>();
         for (Json each : operator.read("/tasks").asArr()) {
@@ -313,7 +311,7 @@ public final class MaintenanceWorld {
     private Optional<String> whyNotQuiet(long sinceMs) {
         long lastMs = oracle.events.stream().map(MaintenanceOracle.Event::atMs)
                 .reduce(sinceMs, Math::max);
-        if (cluster.ms() < lastMs + QUIET_MS + (oracle.anyMoved() ? ExpectedSlot.NEW_HOME_MS : 0)) {
+        if (cluster.ms() < lastMs + QUIET_MS) {
             return Optional.of("containers start and end");
         }
         if (operator.read("/swarm/rebalance").asObj().num("Left") > 0) {

@@ -86,14 +86,16 @@ final class RandomSpecs {
         });
     }
 
-    /// Returns labels of a service whose change replaces no task.
+    /// Returns labels of a service whose change replaces no task. About half of those for local
+    /// data let a slot leave it.
     Json.Obj labels(Workload.Data data) {
         String wait = any("{'a':'1'}", "{'swarm.data-wait':'40s'}", "{'swarm.data-wait':'40s'}",
                 "{'swarm.data-wait':'forever'}");
         return parse(switch (data) {
             case NONE -> any("{}", "{'a':'1'}");
             case SHARE -> wait;
-            case VOLUME, BIND -> any(wait, wait, wait, "{'swarm.data':'pinned'}");
+            case VOLUME, BIND -> any(wait, wait, wait, "{'swarm.data':'local'}",
+                    any("{'swarm.data':'local'}", "{'swarm.data':'pinned'}"));
         }).asObj();
     }
 

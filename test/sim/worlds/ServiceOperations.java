@@ -267,8 +267,8 @@ final class ServiceOperations {
 
     private void excludeHost(Workload service) {
         SimHost host = world.any(world.runsOf(service)).host();
-        boolean pinned = service.pinned(oracle.pinVolumes);
-        oracle.slotsOf(service).forEach(slot -> slot.excluded = !pinned && !slot.isAwayOn(host));
+        boolean pinned = service.pinned();
+        oracle.slotsOf(service).forEach(slot -> slot.excluded = Optional.of(host));
         oracle.allow(host, slot -> slot.disturbed |= slot.service == service);
         update(service, constrained(service, "node.id!=" + host.node.text()),
                 slot -> !pinned || slot.isAwayOn(host));
@@ -289,10 +289,6 @@ final class ServiceOperations {
 
     /// Removes a service, and creates one with the same name and volume in any mode.
     private void recreate(Workload old) {
-        // A slot that has been away for long may have a new home, which no rest has shown yet.
-        world.runsOf(old).stream()
-                .filter(run -> run.slot().mayStayAway && run.slot().isAwayOn(run.host()))
-                .forEach(run -> run.slot().mayHaveMovedTo(run.host()));
         remove(old);
         TreeMap<String, ExpectedSlot> known =
                 homes.computeIfAbsent(old.name(), _ -> new TreeMap<>());

@@ -3,6 +3,7 @@ package sim.worlds;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,25 +23,26 @@ final class VolumeOperations {
     /// The number of services that write to one volume name for a while.
     private static final int LOGGERS = 6;
     private static final long GIB = 1L << 30;
-    /// Longer than the wait for local data and the probation together.
-    private static final long AWAY_MS = 200_000;
+    /// Longer than the wait for local data that the label `swarm.data=local` allows.
+    private static final long AWAY_MS = 150_000;
+    /// Services whose creation is further apart are not of one deployment.
+    private static final long DEPLOYMENT_MS = 60_000;
 
     enum Kind {
         BACKUP, RENAME, RENAME_WITHOUT_PRUNE, CHANGE_VOLUME, READ_ONLY, CHANGE_MODE, REDEPLOY,
         REMOVE_VOLUMES, REBALANCE, MOVE, FAILED_MOVE, DRAIN, HOST_AWAY, RESTORE, UPDATE,
-        RENAME_SHARDS, SCALE_SHARDS, STRAY_COPY, COMMON_LOGS;
+        RENAME_SHARDS, SCALE_SHARDS, STRAY_COPY, COMMON_LOGS, APP_AND_WORKER;
 
-        /// Whether the manual allows that a program then runs without its rows.
-        boolean mayPart(boolean pinned) {
-            boolean needsChoice = this == RENAME_WITHOUT_PRUNE || this == STRAY_COPY;
-            return this == MOVE || (pinned ? needsChoice : this == DRAIN || this == HOST_AWAY);
+        /// Whether the operator may have to act, before all programs run with their rows.
+        boolean needsRemedy(boolean labelled) {
+            boolean leavesHost = this == DRAIN || this == HOST_AWAY;
+            return this == MOVE || (labelled ? leavesHost : this == RENAME_WITHOUT_PRUNE);
         }
     }
 
     private final VolumeWorld world;
     private final Operator operator;
     private final RandomGenerator random;
-    /// Without pinning, further replicas of a reader spread to empty volumes.
     private final int readers;
     /// The present name of the database's service.
     private String db = "db0";
@@ -53,7 +55,7 @@ final class VolumeOperations {
         this.world = world;
         this.operator = world.operator;
         this.random = random;
-        this.readers = world.pinned ? 1 + random.nextInt(3) : 1;
+        this.readers = 1 + random.nextInt(3);
         this.replicas = 2 + random.nextInt(2);
         this.hasWal = random.nextBoolean();
     }
@@ -86,7 +88,8 @@ final class VolumeOperations {
     void perform(Kind kind) {
         switch (kind) {
             case BACKUP -> backUp();
-            case RENAME, RENAME_WITHOUT_PRUNE -> rename(kind == Kind.RENAME || !world.pinned);
+            case RENAME -> rename();
+            case RENAME_WITHOUT_PRUNE -> renameWithoutPrune();
             case CHANGE_VOLUME -> changeVolume();
             case READ_ONLY -> mountReadOnly();
             case CHANGE_MODE -> changeMode();
@@ -99,8 +102,8 @@ final class VolumeOperations {
                     operator.read("/swarm/rebalance/plan").asObj());
             case MOVE -> moveWithRows();
             case FAILED_MOVE -> failToMove();
-            case DRAIN -> drain(databaseHost());
-            case HOST_AWAY -> keepAway(databaseHost());
+            case DRAIN -> drain(hostToLeave());
+            case HOST_AWAY -> keepAway(hostToLeave());
             case RESTORE -> restore();
             case UPDATE -> force(world.any(List.of(db, WEB, shards)));
             case RENAME_SHARDS -> {
@@ -115,6 +118,7 @@ final class VolumeOperations {
             }
             case STRAY_COPY -> renameBesideStrayCopy();
             case COMMON_LOGS -> shareLogs();
+            case APP_AND_WORKER -> runAppAndWorker();
         }
     }
 
@@ -124,37 +128,60 @@ final class VolumeOperations {
         host.engine.volumes().create(VOLUME, "", new TreeMap<>());
         host.wakeAgent();
         world.settle();
-        rename(true);
-        world.check("STRAY_COPY", world.pinned);
+        rename();
+        world.check("STRAY_COPY", !world.labelled);
         removeVolume(host, VOLUME);
     }
 
-    /// Without pinning each service goes to a host with the fewest containers, as in Docker. With
-    /// it they share one directory, and the operator is told once.
+    /// Services with different images share one directory, and the operator is told once.
     private void shareLogs() {
         String volume = "logs" + world.cluster.ms();
         List<String> names = IntStream.range(0, LOGGERS).mapToObj(i -> "logger" + i).toList();
         for (String name : names) {
-            List<SimHost> emptiest = world.oracle.emptiestHosts();
-            Json.Obj spec = Users.withContainer(Users.spec(name, Users.replicas(1), "run", "any"),
-                    "Image", new Json.Str(name));
-            create(mounting(spec, false, List.of(volume)));
-            world.settle();
-            Violation.unless(world.pinned || emptiest.contains(hostOf(name)),
-                    name + " is not on a host with the fewest containers");
+            create(writer(name, name, "run", volume));
+            operator.pass(world.any(List.of(0L, 5_000L)));
         }
-        boolean joined = names.stream().map(this::hostOf).distinct().count() == 1;
-        Violation.unless(joined == world.pinned && world.noticesOf(volume) == (joined ? 1 : 0),
-                "the writers of " + volume + " are " + world.oracle.openings());
+        world.settle();
+        checkTogether(names);
+        Violation.unless(world.noticesOf(volume) == 1, "not one notice names " + volume);
         names.forEach(this::remove);
     }
 
+    /// Two programs of one image need the same files, also after a drain or an outage.
+    private void runAppAndWorker() {
+        String volume = "uploads" + world.cluster.ms();
+        List<String> names = List.of("app", "worker");
+        create(writer("app", "shop", "run", volume));
+        operator.pass(world.any(List.of(0L, 5_000L)));
+        create(writer("worker", "shop", "stubborn", volume));
+        world.settle();
+        checkTogether(names);
+        SimHost host = hostOf("app");
+        world.oracle.write(host, volume);
+        force(world.any(names));
+        if (!world.labelled) {
+            world.<Consumer<SimHost>>any(List.of(this::drain, this::keepAway)).accept(host);
+        }
+        world.settle();
+        world.settle();
+        checkTogether(names);
+        names.forEach(this::remove);
+    }
+
+    private void checkTogether(List<String> services) {
+        Violation.unless(services.stream().map(this::hostOf).distinct().count() == 1,
+                services + " are apart: " + world.oracle.openings());
+    }
+
     void checkAllRun() {
-        List<String> running =
-                world.oracle.openings().stream().map(RowsOracle.Opening::service).toList();
+        List<String> running = running();
         Violation.unless(running.contains(db) && Collections.frequency(running, WEB) == readers
                 && Collections.frequency(running, shards) == replicas,
                 "a replica is missing: " + running);
+    }
+
+    private List<String> running() {
+        return world.oracle.openings().stream().map(RowsOracle.Opening::service).toList();
     }
 
     private void backUp() {
@@ -167,12 +194,24 @@ final class VolumeOperations {
         remove(name);
     }
 
-    /// Names come back, as when a stack file is reverted. Only pinning guards against an old name
-    /// that still runs.
-    private void rename(boolean prune) {
-        if (prune) {
-            remove(db);
+    private void rename() {
+        remove(db);
+        createUnderOtherName();
+    }
+
+    /// The new service must wait while the old one runs. A label would let it start elsewhere.
+    private void renameWithoutPrune() {
+        if (world.labelled) {
+            return;
         }
+        operator.pass(DEPLOYMENT_MS);
+        createUnderOtherName();
+        world.settle();
+        Violation.unless(!running().contains(db), db + " runs beside its predecessor");
+    }
+
+    /// Names come back, as when a stack file is reverted.
+    private void createUnderOtherName() {
         db = world.any(Stream.of("db0", "db1", "db2").filter(name -> !name.equals(db)).toList());
         create(database(VOLUME, false));
     }
@@ -294,6 +333,14 @@ final class VolumeOperations {
         operator.update("/services/" + spec.str("Name"), "", _ -> spec);
     }
 
+    /// Returns the database's host. If that is away, only the label allows an empty volume.
+    private SimHost hostToLeave() {
+        if (world.labelled) {
+            world.oracle.release(volumesWith(VOLUME));
+        }
+        return databaseHost();
+    }
+
     private SimHost databaseHost() {
         return hostOf(db);
     }
@@ -311,7 +358,14 @@ final class VolumeOperations {
     private Json.Obj database(String volume, boolean readOnly) {
         Json.Obj spec = Users.withContainer(Users.spec(db, Users.replicas(1), "stubborn", "any"),
                 "Image", new Json.Str(RowsOracle.DATABASE + ":" + db));
-        return mounting(reserving(spec, 1), readOnly, volumesWith(volume));
+        Json.Obj labels = world.labelled ? Json.obj().with("swarm.data", "local") : Json.obj();
+        return mounting(reserving(spec, 1), readOnly, volumesWith(volume)).with("Labels", labels);
+    }
+
+    private static Json.Obj writer(String name, String image, String program, String volume) {
+        Json.Obj spec = Users.spec(name, Users.replicas(1), program, "any");
+        return mounting(Users.withContainer(spec, "Image", new Json.Str(image)), false,
+                List.of(volume));
     }
 
     private List<String> volumesWith(String volume) {

@@ -6,16 +6,16 @@ import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sim.oracles.RowsOracle;
-import sim.oracles.RowsOracle.Opening;
 import sim.oracles.Violation;
 import swarm.json.Json;
 
 /// A database, a web server that reads its volume, a backup job and a database with several
-/// replicas, under the [VolumeOperations] of a seed. After each one, every program must have its
-/// rows, or `swarm status` must name it ([RowsOracle]). The operator then types the printed
-/// remedies, which must end the problems.
+/// replicas, under the [VolumeOperations] of a seed. The [RowsOracle] checks each start. Where an
+/// operation needs a choice or has asked for a move, the operator types the remedies that `swarm
+/// status` prints. They must end the problems, and lead every program to its rows.
 ///
-/// Two of three seeds pin volumes. Even seeds have one manager, which is restored from backups.
+/// In one of three seeds a label lets the database leave its data. Even seeds have one manager,
+/// which is restored from backups.
 public final class VolumeWorld {
     private static final int STEPS = 12;
     /// Longer than an update of these services, or the detection of a lost host.
@@ -27,7 +27,8 @@ public final class VolumeWorld {
     final ClusterWorld cluster;
     final Operator operator;
     final RowsOracle oracle;
-    final boolean pinned;
+    /// Whether the database has the label `swarm.data=local`.
+    final boolean labelled;
     private final SplittableRandom random;
     private final Story story;
     private final VolumeOperations operations;
@@ -39,7 +40,7 @@ public final class VolumeWorld {
 
     private VolumeWorld(long seed) {
         random = new SplittableRandom(seed);
-        pinned = seed % 3 != 0;
+        labelled = seed % 3 == 0;
         cluster = ClusterWorld.steady(seed);
         if (seed % 2 == 0) {
             cluster.membership.managers.retainAll(List.of(1));
@@ -48,7 +49,7 @@ public final class VolumeWorld {
         oracle = new RowsOracle(cluster.hosts());
         story = new Story(cluster);
         operations = new VolumeOperations(this, random);
-        cluster.onEngineRun = oracle::checkWriters;
+        cluster.onEngineRun = oracle::observe;
         cluster.onApplied = story::onApplied;
     }
 
@@ -70,8 +71,7 @@ public final class VolumeWorld {
         cluster.calm = true;
         cluster.costs.wholeSwarm = true;
         operator.update("/swarm", "", spec -> spec.with("Orchestration", Json.obj()
-                .with("TaskHistoryRetentionLimit", any(List.of(0, 1, 5)))
-                .with("PinVolumes", pinned)));
+                .with("TaskHistoryRetentionLimit", any(List.of(0, 1, 5)))));
         operations.deploy();
         check("the first deploy", false);
         for (int step = 0; step < STEPS; step++) {
@@ -79,29 +79,26 @@ public final class VolumeWorld {
             VolumeOperations.Kind kind = any(List.of(VolumeOperations.Kind.values()));
             log(kind.name());
             operations.perform(kind);
-            check(kind.name(), kind.mayPart(pinned));
+            check(kind.name(), kind.needsRemedy(labelled));
         }
     }
 
-    /// Checks the promise once the swarm is at rest. Unless the operation `mayPart` a program from
-    /// its rows, there must be nothing to tell.
-    void check(String operation, boolean mayPart) {
+    /// Checks the promise once the swarm is at rest. Unless the operation `needsRemedy`, there must
+    /// be nothing to tell.
+    void check(String operation, boolean needsRemedy) {
         settle();
         for (int round = 0; ; round++) {
             List<Notice> notices = notices();
-            for (Opening opening : oracle.lackingRows()) {
-                Violation.unless(!notices.isEmpty(),
-                        "after " + operation + ", nobody is told that " + opening + " lacks rows");
-            }
             if (notices.isEmpty()) {
                 break;
             }
-            Violation.unless(mayPart && round < REMEDIES_MAX,
+            Violation.unless(needsRemedy && round < REMEDIES_MAX,
                     "after " + operation + ", a problem remains: " + notices);
             follow(notices.getFirst());
             settle();
         }
         operations.checkAllRun();
+        oracle.onRest();
         oracle.writeRows();
         log("at rest: " + oracle.openings());
     }
@@ -125,11 +122,11 @@ public final class VolumeWorld {
     private void follow(Notice notice) {
         log("status: " + notice);
         remedies++;
-        if (notice.cause.startsWith("waiting for a choice")) {
+        if (notice.cause.startsWith("waiting for a choice: volume")) {
             choose(notice);
             return;
         }
-        Matcher commands = COMMAND.matcher(notice.remedy.split("To stay")[0]);
+        Matcher commands = COMMAND.matcher(notice.remedy.split("To stay|If both")[0]);
         while (commands.find()) {
             String[] words = commands.group(1).split("[ .]");
             switch (words[0]) {
