@@ -34,6 +34,13 @@ class NetworkSlow {
             String web = lab.docker("ps", "--filter", "name=demo_web.1", "--format", "{{.Names}}")
                     .ok().text();
             assertEquals(1, addresses(lab, client, web));
+            // An engine fills in each option that is missing from its `default-network-opts`.
+            String options = CommandResult.run("docker", "-H", engine, "network", "inspect", "-f",
+                    "{{.Options}}", "demo_back").ok().text();
+            for (String option : List.of("enable_ipv6:false", "enable_ip_masquerade:true",
+                    "host_binding_ipv4:0.0.0.0", "enable_icc:true")) {
+                assertTrue(options.contains(option), options);
+            }
 
             // Once more while the containers of the first stack still stop.
             lab.docker("stack", "rm", "demo").ok();

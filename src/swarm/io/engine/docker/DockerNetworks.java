@@ -209,11 +209,24 @@ public final class DockerNetworks implements AutoCloseable {
         Json.Obj range = Json.obj().with("Subnet", network.subnet().toString())
                 .with("Gateway", network.gateway());
         Optional<Subnet> own = network.engineRange();
-        return json(network, "bridge")
+        return json(network, "bridge").with("EnableIPv6", false)
                 .with("IPAM", Json.obj().with("Config", new Json.Arr(List.of(own.isEmpty() ? range
                         : range.with("IPRange", own.get().toString())))))
-                .with("Options", Json.obj().with(Network.BRIDGE_OPTION, network.bridge())
+                .with("Options", fixedOptions().with(Network.BRIDGE_OPTION, network.bridge())
                         .with(Network.MTU_OPTION, Long.toString(network.mtu())));
+    }
+
+    /// Returns the options that the engine would otherwise take from its `default-network-opts`.
+    /// In Docker's swarm those reach neither an overlay network nor `docker_gwbridge`. (moby
+    /// daemon/network.go, `createNetwork`)
+    private static Json.Obj fixedOptions() {
+        return Json.obj().with("com.docker.network.enable_ipv4", "true")
+                .with("com.docker.network.enable_ipv6", "false")
+                .with("com.docker.network.bridge.enable_icc", "true")
+                .with("com.docker.network.bridge.enable_ip_masquerade", "true")
+                .with("com.docker.network.bridge.gateway_mode_ipv4", "nat")
+                .with("com.docker.network.bridge.host_binding_ipv4", "0.0.0.0")
+                .with("com.docker.network.bridge.inhibit_ipv4", "false");
     }
 
     private static Json.Obj json(Network network, String driver) {
