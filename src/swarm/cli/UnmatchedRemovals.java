@@ -2,6 +2,8 @@ package swarm.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import swarm.cli.command.Args;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
@@ -10,9 +12,10 @@ import swarm.cli.command.NetworkFlags;
 import swarm.cli.command.SpecPatch;
 import swarm.json.Json;
 
-/// Warns about each value of a flag `--…-rm` that matches nothing in a service's spec.
+/// Warns about each value of a flag `--…-rm` that matches nothing in a service's spec. Refuses
+/// such a value of `--publish-rm` if it has the number of a port that would stay open.
 ///
-/// Departs: Docker's client ignores them, so a port that its user has closed may stay open.
+/// Departs: Docker's client ignores them all.
 final class UnmatchedRemovals {
     private UnmatchedRemovals() {
     }
@@ -22,11 +25,13 @@ final class UnmatchedRemovals {
         Args args = context.args;
         List<String> warnings = new ArrayList<>();
         for (Flag flag : args.flags) {
+            if (flag.name().equals("publish-rm")) {
+                checkPorts(context, spec, flag);
+            }
             for (Json value : args.all(flag.name())) {
                 if (flag.name().endsWith("-rm") && !matches(context, spec, flag, value)) {
                     warnings.add("Warning: --" + flag.name() + " " + typed(value)
-                            + " removes nothing, because the service has no such entry"
-                            + (flag.name().equals("publish-rm") ? portHint(spec, value) : ""));
+                            + " removes nothing, because the service has no such entry");
                 }
             }
         }
@@ -58,20 +63,31 @@ final class UnmatchedRemovals {
         return String.join(",", ports(value).stream().map(UnmatchedRemovals::target).toList());
     }
 
-    /// Names the flag for a port that has one of the given numbers, as its target or published.
-    private static String portHint(Json.Obj spec, Json value) {
-        List<Long> numbers = new ArrayList<>();
-        for (Json.Obj given : ports(value)) {
-            numbers.addAll(List.of(given.num("TargetPort"), given.num("PublishedPort")));
-        }
-        numbers.removeIf(number -> number == 0);
-        for (Json.Obj port : ports(SpecPatch.at(spec, "EndpointSpec.Ports"))) {
-            if (numbers.contains(port.num("PublishedPort"))
-                    || numbers.contains(port.num("TargetPort"))) {
-                return "; a port is named by its target, so use --publish-rm " + target(port);
+    /// A port that the same command adds is meant to be open, so such a command can be repeated.
+    private static void checkPorts(CommandContext context, Json.Obj spec, Flag flag)
+            throws CommandException {
+        List<Json> values = context.args.all(flag.name());
+        List<Json.Obj> staying = new ArrayList<>(ports(
+                SpecPatch.at(SpecPatch.apply(spec, flag.rule(), values), flag.rule().path())));
+        context.args.all("publish-add").forEach(added -> staying.removeAll(ports(added)));
+        for (Json.Obj given : values.stream().flatMap(value -> ports(value).stream()).toList()) {
+            Optional<Json.Obj> meant =
+                    staying.stream().filter(port -> mayMean(given, port)).findFirst();
+            if (meant.isPresent() && !matches(context, spec, flag, given)) {
+                throw CommandException.of("cannot remove port " + target(given) + ": a port is "
+                        + "named by its target, protocol and mode; use --publish-rm "
+                        + target(meant.get()));
             }
         }
-        return "";
+    }
+
+    /// Whether a port has one of the given numbers, as its target or published. TCP is the default,
+    /// so only another protocol rules a port out.
+    private static boolean mayMean(Json.Obj given, Json.Obj port) {
+        List<Long> numbers = List.of(port.num("TargetPort"), port.num("PublishedPort"));
+        boolean hasNumber = Stream.of(given.num("TargetPort"), given.num("PublishedPort"))
+                .anyMatch(number -> number != 0 && numbers.contains(number));
+        return hasNumber && List.of("tcp", port.str("Protocol")).contains(given.str("Protocol"));
     }
 
     private static List<Json.Obj> ports(Json value) {
