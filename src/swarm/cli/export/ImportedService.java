@@ -12,6 +12,7 @@ import swarm.cli.command.Rule;
 import swarm.cli.command.SpecPatch;
 import swarm.core.model.Constraint;
 import swarm.core.model.ImageReference;
+import swarm.core.model.ServiceLabels;
 import swarm.http.Headers;
 import swarm.json.Json;
 
@@ -19,7 +20,7 @@ import swarm.json.Json;
 /// [Import] keeps them.
 ///
 /// Besides the ids a spec changes only where the next `stack deploy` would otherwise restart its
-/// tasks, and where Docker needs it.
+/// tasks, and where the new swarm needs it.
 record ImportedService(CommandContext context, Json.Obj content, SortedMap<String, String> ids,
         ImportTarget target, boolean isTrial) {
     private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
@@ -39,7 +40,8 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
             return send("create",
                     forDocker(constrained(spec, slots), image, service.bool("Built")), image);
         }
-        Json.Obj pinned = inStack(spec) ? pinned(spec, image) : spec;
+        Json.Obj valid = withoutMisplacedLabels(spec);
+        Json.Obj pinned = inStack(valid) ? pinned(valid, image) : valid;
         return slots.isEmpty() ? send("create", pinned, image)
                 : send("import", pinned.with("DataSlots", new Json.Arr(slots)), image);
     }
@@ -59,6 +61,20 @@ record ImportedService(CommandContext context, Json.Obj content, SortedMap<Strin
                     .with(word + "ID", id(kind, file.asObj().str(word + "Name"))));
         }
         return SpecPatch.map(spec, CONSTRAINTS, this::constraint);
+    }
+
+    /// The daemon would refuse these labels, and the user cannot edit an export.
+    private Json.Obj withoutMisplacedLabels(Json.Obj old) {
+        Json.Obj spec = old;
+        Json.Obj labels = SpecPatch.at(spec, CONTAINER + "Labels").asObj();
+        for (String name : ServiceLabels.misplaced(spec.obj("Labels").members().keySet(),
+                labels.members().keySet())) {
+            warn("the containers of service " + spec.str("Name") + " lose the label " + name
+                    + ", which has an effect only under deploy.labels");
+            labels = labels.without(name);
+            spec = SpecPatch.put(spec, CONTAINER + "Labels", labels);
+        }
+        return spec;
     }
 
     /// A network that the file lacks is one that each node has by itself.

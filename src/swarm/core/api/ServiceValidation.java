@@ -29,6 +29,7 @@ import swarm.core.model.Privileges;
 import swarm.core.model.ResourceRequirements;
 import swarm.core.model.Resources;
 import swarm.core.model.Service;
+import swarm.core.model.ServiceLabels;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Storage;
@@ -263,10 +264,23 @@ final class ServiceValidation {
                         + "\" of label " + label.getKey() + ": use " + form.get());
             }
         }
+        checkContainerLabels(stored, spec);
         invalidIf(spec.publishSubnet().isPresent()
                 && networks(spec).anyMatch(NetworkAttachment.HOST::equals),
                 "label " + HostSettings.PUBLISH_ADDR + " has no effect on the network \"host\", "
                 + "where the container chooses its addresses; remove one of the two");
+    }
+
+    /// Refuses one of our labels that only the containers get, unless a `stored` spec has it there.
+    private static void checkContainerLabels(List<ServiceSpec> stored, ServiceSpec spec)
+            throws ApiException {
+        Map<String, String> labels = spec.taskTemplate().container().labels();
+        for (String name : ServiceLabels.misplaced(spec.labels().keySet(), labels.keySet())) {
+            boolean isStored = stored.stream().map(old -> old.taskTemplate().container().labels())
+                    .anyMatch(old -> labels.get(name).equals(old.get(name)));
+            invalidIf(!isStored, "label " + name + " has no effect on a container; give it to the "
+                    + "service, with --label or under deploy.labels");
+        }
     }
 
     /// Returns the form that a label's value must have; empty if the value is valid.

@@ -80,6 +80,25 @@ final class HostLabelsTest {
         assertTrue(RecordCodec.release(host) <= 3);
     }
 
+    private ApiResponse askWithContainerLabel(String labels, String label) {
+        return swarm.ask("POST", "/services/web/update?version=" + swarm.version("web"), "",
+                spec(labels, "").replace("\"Image\"",
+                        "'Labels':{%s},'Image'".formatted(label).replace('\'', '"')));
+    }
+
+    @Test void labelThatOnlyTheContainersGetIsRefusedUnlessItIsStoredThere() {
+        String label = "'swarm.publish-addr':'loopback'";
+        ApiResponse refused = askWithContainerLabel("", label);
+        assertEquals(400, refused.status());
+        assertTrue(refused.message().contains("swarm.publish-addr has no effect on a container; "
+                + "give it to the service, with --label or under deploy.labels"));
+        assertEquals(400, askWithContainerLabel("", "'swarm.data':'none'").status());
+        assertEquals(200, askWithContainerLabel("", "'swarm.cronjob.enable':'true'").status());
+        assertEquals(200, askWithContainerLabel(label, label).status());
+        assertEquals(200, askWithContainerLabel("", label).status());
+        assertEquals(400, askWithContainerLabel("", "'swarm.publish-addr':'10.0.0.1'").status());
+    }
+
     @Test void invalidValueIsRefusedWithTheRightForm() {
         assertRefused("devices", "HOST-PATH[:CONTAINER-PATH][:rwm]", "", "dev/a", "/dev/a,",
                 "/dev/a:b", "/dev/a:/b:x", "/dev/a:/b:rr", "/dev/a /dev/b", "gpu=all", "a.com/gpu=",
