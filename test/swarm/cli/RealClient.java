@@ -67,6 +67,15 @@ final class RealClient implements AutoCloseable {
         return CommandResult.run(Map.of(), command);
     }
 
+    /// Runs a script of bash, in which `swarm` is our program in a process of its own.
+    CommandResult shell(String script) throws IOException {
+        String function = "swarm() { '%s/bin/java' -cp '%s' swarm.cli.Cli -H unix://%s \"$@\"; }; "
+                .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"),
+                        directory().resolve("api"));
+        return CommandResult.run(Map.of("PATH", program.getParent() + ":" + System.getenv("PATH"),
+                "DOCKER_CONFIG", directory().toString()), List.of("bash", "-c", function + script));
+    }
+
     CommandResult ours(String line) {
         ScriptedEnvironment world = new ScriptedEnvironment("flags.json");
         world.daemon = Optional.of(swarm);

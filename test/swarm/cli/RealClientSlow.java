@@ -169,6 +169,22 @@ class RealClientSlow {
         }
     }
 
+    @Test void stackIsRefusedIfAPortHasAnAddressWhereverItsFileComesFrom() throws IOException {
+        String stack = "echo '{version: \"3.8\", services: {web: {image: i, ports: [\"%s\"]}}}'";
+        Path file = client.directory().resolve("stack.yml");
+        String deploy = "swarm stack deploy --resolve-image never s -c ";
+        for (String script : List.of(stack + " > " + file + "; " + deploy + file,
+                stack + " | " + deploy + "-", deploy + "<(" + stack + ")")) {
+            client.swarm.writes.clear();
+            CommandResult refused = client.shell(script.formatted("127.0.0.1:8081:80"));
+            expect(script, 1, refused.status());
+            expect(refused.err(), true, refused.err().contains("swarm.publish-addr=loopback"));
+            expect(script, List.of(), client.swarm.writes);
+            client.shell(script.formatted("0.0.0.0:8081:80")).ok();
+            client.swarm.call("DELETE /services/s_web", "");
+        }
+    }
+
     private static List<String> commandLines() throws IOException {
         return Files.readString(ScriptedEnvironment.GOLDEN.resolve("compared.txt"))
                 .replaceAll("\n +", " ").lines()
