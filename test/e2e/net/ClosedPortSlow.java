@@ -24,8 +24,23 @@ class ClosedPortSlow extends ClosedPortHosts {
         assertEquals("[]", TrafficLab.failures(closed));
     }
 
-    /// `FirewallRecipesSoak` has more recipes.
     @Order(2)
+    @Test void rulesByPortCloseItBeforeItOpensAndOnlyToStrangers() throws IOException {
+        net.sh(0, "iptables -I DOCKER-USER ! -s 10.77.0.0/25 -p tcp --dport 6080 -j DROP");
+        net.sh(1, "iptables -I INPUT -p tcp --dport 6080 -j DROP");
+        Process knocks = lab.start(lab.client, "knock 6080 10.77.0.1 10.77.0.2");
+        create("late", "-p 6080:80");
+        awaitPage("late", friend, "10.77.0.1:6080");
+        awaitPage("late", net.on(1), "10.77.0.2:6080");
+        awaitPage("late", lab.client, "10.77.0.3:6080");
+        assertEquals("[]", TrafficLab.failures(knocks));
+        net.sh(1, "iptables -D INPUT -p tcp --dport 6080 -j DROP");
+        awaitPage("late", lab.client, "10.77.0.2:6080");
+        lab.docker("service rm late").ok();
+    }
+
+    /// `FirewallRecipesSoak` has more recipes.
+    @Order(3)
     @Test void allowListByPortIsNamedWithTheRuleThatWorks() throws IOException {
         new FirewallTrial(lab, friend).isCorrected("""
                 iptables -A DOCKER-USER -s 10.77.0.0/25 -j RETURN

@@ -1,5 +1,7 @@
 package e2e.net;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import e2e.Lab;
 import e2e.TestCluster;
 import e2e.TestNetwork;
@@ -40,9 +42,9 @@ class FirewallRecipesSoak {
                 iptables -A DOCKER-USER -i eth0 -j DROP""");
     }
 
-    @Test void denyListByPortIsCorrected() throws IOException {
-        trial.isCorrected("iptables -A DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -p tcp --dport 8080 "
-                + "-m comment --comment 'only -s our LAN' -j DROP", "does not close");
+    @Test void denyListByPortWorks() throws IOException {
+        trial.works("iptables -A DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -p tcp --dport 8080 "
+                + "-m comment --comment 'only -s our LAN' -j DROP");
     }
 
     @Test void negatedPortIsCorrected() throws IOException {
@@ -50,12 +52,11 @@ class FirewallRecipesSoak {
                 + "! --dport 9080 -j DROP", "blocks published port 9080/tcp");
     }
 
-    @Test void banOfFail2banIsCorrected() throws IOException {
-        trial.isCorrected("""
+    @Test void banOfFail2banWorks() throws IOException {
+        trial.works("""
                 iptables -N f2b
                 iptables -A f2b -s 10.77.0.200 -j REJECT
-                iptables -A DOCKER-USER -p tcp -m multiport --dports 8080,8443 -j f2b""",
-                "does not close published port 8080/tcp");
+                iptables -A DOCKER-USER -p tcp -m multiport --dports 8080,8443 -j f2b""");
     }
 
     @Test void rulesOfUfwDockerAreCorrected() throws IOException {
@@ -68,22 +69,31 @@ class FirewallRecipesSoak {
                 iptables -A DOCKER-USER -s 10.77.0.0/25 -j RETURN
                 iptables -A DOCKER-USER -p tcp --syn -d 10.0.0.0/8 -j ufw-docker-logging-deny
                 iptables -A DOCKER-USER -p tcp --syn -d 172.16.0.0/12 -j ufw-docker-logging-deny""",
-                "does not close published port 8080/tcp");
+                "-i swarm0");
     }
 
-    @Test void ruleInInputIsCorrected() throws IOException {
-        trial.isCorrected("""
+    @Test void ruleInInputWorks() throws IOException {
+        trial.works("""
                 iptables -A INPUT -s 10.77.0.0/25 -p tcp --dport 8080 -j ACCEPT
-                iptables -A INPUT -p tcp --dport 8080 -j DROP""",
+                iptables -A INPUT -p tcp --dport 8080 -j DROP""");
+        TestNetwork net = lab.cluster.net();
+        for (int host = 0; host < 2; host++) {
+            assertTrue(FirewallTrial.answers(net.on(host), net.address(host) + ":8080"));
+        }
+    }
+
+    @Test void ruleThatCannotBeCopiedIsCorrected() throws IOException {
+        trial.isCorrected("""
+                iptables -A DOCKER-USER -m mark --mark 1 -j RETURN
+                iptables -A DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -p tcp --dport 8080 -j DROP""",
                 "does not close published port 8080/tcp");
     }
 
-    @Test void banInInputAtTheAddressOfTheHostIsCorrected() throws IOException {
-        trial.isCorrected("""
+    @Test void banInInputAtTheAddressOfTheHostWorks() throws IOException {
+        trial.works("""
                 iptables -N f2b-web
                 iptables -A f2b-web -s 10.77.0.200 -j REJECT
-                iptables -A INPUT -d 10.77.0.0/24 -p tcp --dport 8080 -j f2b-web""",
-                "does not close published port 8080/tcp");
+                iptables -A INPUT -d 10.77.0.0/24 -p tcp --dport 8080 -j f2b-web""");
     }
 
     @Test void hostReachesItsOwnClosedPortAfterTheCorrection() throws IOException {
@@ -97,8 +107,10 @@ class FirewallRecipesSoak {
     }
 
     /// An engine with the nftables backend writes no jump.
-    @Test void chainThatNoPacketEntersIsCorrected() throws IOException {
-        trial.isCorrected("iptables -D FORWARD -j DOCKER-USER; " + FirewallTrial.GUIDE,
-                "no packet enters DOCKER-USER");
+    @Test void chainThatNoPacketEntersWorks() throws IOException {
+        trial.works("iptables -D FORWARD -j DOCKER-USER; " + FirewallTrial.GUIDE);
+        for (int host = 0; host < 2; host++) {
+            lab.cluster.net().sh(host, "iptables -I FORWARD -j DOCKER-USER");
+        }
     }
 }

@@ -21,8 +21,10 @@ record FirewallTrial(TrafficLab lab, List<String> friend) {
 
     void works(String recipe) throws IOException {
         load(recipe);
-        Lab.await("the recipe has its effect", this::hasEffect);
-        assertEquals("", command(0) + command(1));
+        String rules = operatorsRules();
+        Lab.await("the recipe has its effect, and no problem",
+                () -> hasEffect() && (command(0) + command(1)).isEmpty());
+        assertEquals(rules, operatorsRules());
     }
 
     void isCorrected(String recipe, String problem) throws IOException {
@@ -33,10 +35,21 @@ record FirewallTrial(TrafficLab lab, List<String> friend) {
         Lab.await("the printed rules work", () -> !followStatus(done) && hasEffect());
     }
 
+    private String operatorsRules() throws IOException {
+        return lab.cluster.net().sh(0, "iptables -S | grep -v SWARM");
+    }
+
+    /// Replaces the last recipe, once the port has opened without it.
     private void load(String recipe) throws IOException {
+        TestNetwork net = lab.cluster.net();
         for (int host = 0; host < HOSTS; host++) {
-            lab.cluster.net().sh(host, "set -e; iptables -F DOCKER-USER; iptables -S INPUT "
-                    + "| sed -n '/--dport 8080/s/^-A/iptables -D/p' | sh; " + recipe);
+            net.sh(host, "set -e; iptables -F DOCKER-USER; iptables -S INPUT "
+                    + "| sed -n '/--dport 8080/s/^-A/iptables -D/p' | sh");
+        }
+        for (int host = 0; host < HOSTS; host++) {
+            String at = net.address(host) + ":8080";
+            Lab.await(at + " is open again", () -> answers(lab.client, at));
+            net.sh(host, "set -e; " + recipe);
         }
     }
 

@@ -148,12 +148,9 @@ class PortsSlow extends PortHosts {
     @Order(3)
     @Test void proxyServesNoStrangerWhileTheRulesAreMissing() throws IOException {
         net.sh(0, "iptables -P INPUT ACCEPT; iptables -I DOCKER-USER -s " + TrafficLab.CLIENT
-                + " -j DROP; iptables -I DOCKER-USER -p tcp --dport 8081 -j DROP; "
-                + "iptables -t nat -F SWARM-NODE");
+                + " -j DROP; iptables -t nat -F SWARM-NODE");
         assertEquals("", TrafficLab.seenAs(lab.client, "10.77.0.1:9080"));
-        Lab.await("the useless rule is named", () -> lab.status().contains("--dport 8081 -j DROP\" "
-                + "does not close published port 8081/tcp"));
-        net.sh(0, "iptables -P INPUT DROP; iptables -D DOCKER-USER 1; iptables -D DOCKER-USER 1");
+        net.sh(0, "iptables -P INPUT DROP; iptables -D DOCKER-USER 1");
         lab.awaitClientSeen("10.77.0.1:9080");
     }
 

@@ -214,12 +214,23 @@ class MoveLossTest {
         assertRefused(docker(next, "1.52"), "--pin-volumes", "swarm.data=pinned");
     }
 
-    @Test void ruleThatWillNotCloseItsPortIsNamed() {
-        String rule = "-A DOCKER-USER -p tcp -m tcp --dport 80 -j DROP";
+    @Test void ruleThatWillNotOpenItsPortIsNamed() {
+        String rule = "-A DOCKER-USER -p tcp -m tcp --dport 80 -j RETURN";
         create(old, "web", "", PORT.formatted("'PublishedPort':80"));
-        mover.world.output = new Environment.Output(0, "*filter\n" + rule + "\nCOMMIT\n");
+        mover.world.output = new Environment.Output(0,
+                "*filter\n" + rule + "\n-A DOCKER-USER -j DROP\nCOMMIT\n");
         mover.export(old.ofDocker());
-        assertSaid(rule + "\" does not close published port 80/tcp");
+        assertSaid(rule + "\" does not open published port 80/tcp");
+    }
+
+    @Test void labelThatOnlyTheContainersHaveDoesNotStopTheImport() {
+        old.fix("GET /services", "[{'Spec':"
+                + spec("web", ",'Labels':{'swarm.privileged':'true','a':'1'}", "") + "}]");
+        mover.export(old);
+        assertEquals(0, mover.into(next), mover.err());
+        assertSaid("web lose the label swarm.privileged");
+        assertEquals("{a=1}", next.leader.view.services().getFirst().spec().taskTemplate()
+                .container().labels().toString());
     }
 
     @Test void releasedFileIsImported() throws IOException {

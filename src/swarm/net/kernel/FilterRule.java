@@ -62,6 +62,11 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
                 options.subList(action, options.size()));
     }
 
+    /// Returns a rule that only tests these conditions.
+    static FilterRule of(List<Option> conditions) {
+        return new FilterRule("", 0, conditions, List.of());
+    }
+
     String target() {
         return action.isEmpty() ? "" : action.getFirst().value();
     }
@@ -85,6 +90,27 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
     boolean namesPorts() {
         return conditions.stream()
                 .anyMatch(option -> PORT.contains(option.name()) && !option.negated());
+    }
+
+    /// Whether the rule is only for the clients that it lists.
+    boolean namesSource() {
+        return conditions.stream().anyMatch(option -> option.isSource() && !option.negated());
+    }
+
+    /// Whether the rule only applies ufw's default. ufw has such rules for the ports of SMB and
+    /// DHCP, to keep them out of its log.
+    boolean isUfwPolicy() {
+        return target().equals("ufw-skip-to-policy-input");
+    }
+
+    /// Whether this stands for a rule that only `nft` can list.
+    boolean isHidden() {
+        return conditions.contains(new Option(false, "-m", "nft"));
+    }
+
+    /// Returns the conditions as arguments, each followed by a space.
+    String match() {
+        return text(conditions.stream());
     }
 
     List<Option> traits() {
@@ -162,7 +188,7 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
 
     /// Returns the arguments of a copy that leaves out the connections to an original port.
     String exceptOriginalPort(long port) {
-        return (text(conditions.stream()) + "-m conntrack ! --ctorigdstport " + port + " "
+        return (match() + "-m conntrack ! --ctorigdstport " + port + " "
                 + text(action.stream())).strip();
     }
 
@@ -171,6 +197,6 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
     }
 
     @Override public String toString() {
-        return ("-A " + chain + " " + text(conditions.stream()) + text(action.stream())).strip();
+        return ("-A " + chain + " " + match() + text(action.stream())).strip();
     }
 }

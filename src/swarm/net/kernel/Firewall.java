@@ -74,9 +74,15 @@ final class Firewall {
     /// Returns the rules that the kernel has for an owner.
     Ruleset rules(String owner) throws IOException {
         if (known.isEmpty()) {
-            onSaved(iptables.save());
+            read();
         }
         return known.get().getOrDefault(owner, new Ruleset());
+    }
+
+    /// Reads the rules now. If that fails, nothing is written until they have been read.
+    void read() throws IOException {
+        forget();
+        onSaved(iptables.save());
     }
 
     /// Takes the rules that the kernel has from a run of `iptables-save`.

@@ -79,8 +79,9 @@ final class Iptables {
     static String listIpv6() {
         try {
             String all = Command.run("", "ip6tables", LOCK_WAIT, "-S").output();
-            return all.contains("-P INPUT ") ? all
+            String listed = all.contains("-P INPUT ") ? all
                     : Command.run("", "ip6tables", LOCK_WAIT, "-S", "INPUT").output();
+            return listed.contains("-P INPUT ") ? listed : "";
         } catch (IOException missing) {
             return "";
         }
@@ -132,12 +133,12 @@ final class Iptables {
     }
 
     /// Returns a line for each of the rules that `nft` has listed for a chain, so that positions
-    /// can be counted.
+    /// can be counted. A last placeholder marks the chain, whose jumps have lost their matches.
     private static String jumps(String chain, String rules) {
         StringBuilder text = new StringBuilder(":" + chain + " -\n");
         rules.lines().filter(rule -> rule.contains(" # handle "))
                 .forEach(rule -> text.append("-A " + chain + arguments(rule) + "\n"));
-        return text.toString();
+        return text + "-A " + chain + " -m nft\n";
     }
 
     /// Returns a rule of `nft` in the syntax of iptables; a placeholder if it is not a jump.

@@ -9,9 +9,9 @@ import swarm.core.model.IpAddress;
 import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
 
-/// Closes the tunnels of a node with an IPv6 address to strangers. Only such a node has tunnels
-/// that listen over IPv6, and these are its only rules in ip6tables. Networks work without them,
-/// so a failure is only reported.
+/// Writes our rules in ip6tables. They close the tunnels of a node with an IPv6 address to
+/// strangers, and the published ports that the operator has closed only for IPv4. Networks and
+/// ports work without them, so a failure is only reported.
 ///
 /// Owned by one thread.
 final class Ipv6Guard {
@@ -26,11 +26,13 @@ final class Ipv6Guard {
         firewall = new Firewall(Iptables.forIpv6(), onDamage);
     }
 
-    /// Writes the rules, or removes them if they are no longer needed.
-    void write(Pass pass) {
+    /// Writes the rules, or removes them if they are no longer needed. `closing` has those of the
+    /// published ports.
+    void write(Pass pass, Ruleset closing) {
         RouteTables tables = pass.tables();
-        boolean needed = !tables.networks().isEmpty()
+        boolean hasTunnels = !tables.networks().isEmpty()
                 && tables.self().filter(self -> IpAddress.isV6(self.address())).isPresent();
+        boolean needed = hasTunnels || !closing.isEmpty();
         if (!needed && !mayHaveRules) {
             return;
         }
@@ -41,13 +43,20 @@ final class Ipv6Guard {
             firewall.forget();
         }
         List<Problem> failures = new ArrayList<>();
-        firewall.stage(PortRules.OWNER, "IPv6",
-                _ -> needed ? PortRules.forIpv6(tables) : new Ruleset());
+        firewall.stage(PortRules.OWNER, "IPv6", _ -> hasTunnels
+                ? Ruleset.union(List.of(closing, PortRules.forIpv6(tables))) : closing);
         firewall.commit(failures);
         mayHaveRules = needed;
-        problem = failures.stream().findFirst().filter(_ -> needed).map(failure -> failure
-                .withCause("the tunnel accepts any sender: " + failure.cause())
+        String harm = hasTunnels ? "the tunnel accepts any sender: "
+                : "published ports are closed only for IPv4: ";
+        problem = failures.stream().findFirst()
+                .filter(_ -> hasTunnels || needed && hasIpv6(pass))
+                .map(failure -> failure.withCause(harm + failure.cause())
                 .withRemedy("Install ip6tables and its kernel modules there."));
+    }
+
+    private static boolean hasIpv6(Pass pass) {
+        return pass.interfaces().outward().stream().anyMatch(PortPath.Link::ipv6);
     }
 
     /// The legacy ip6tables loads its module with `modprobe`, which fails in a container.

@@ -72,14 +72,16 @@ final class KernelNode {
         }
     }
 
-    /// Stages the rules, with those of the published ports that are `bound`.
-    void stageRules(Pass pass, Set<String> bound) {
+    /// Stages the rules, with those of the published ports that are `bound`. A port is opened in
+    /// the same write that closes it to the clients whom the operator's rules drop.
+    void stageRules(Pass pass, Set<String> bound, ClosedPorts closed) {
         if (pass.readsDevices()) {
             host = Optional.of(pass.interfaces().host());
         }
         firewall.stage(PortRules.OWNER,
                 "published ports (they need none after `swarm update --port-forwarding proxy`)",
-                before -> PortRules.of(pass.tables(), host.orElseThrow(), bound, before));
+                before -> Ruleset.union(List.of(closed.ipv4(),
+                        PortRules.of(pass.tables(), host.orElseThrow(), bound, before))));
     }
 
     /// Writes the tunnel if the kernel has the rules: other nodes send to it as soon as it answers

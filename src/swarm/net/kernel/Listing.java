@@ -4,7 +4,7 @@ import java.io.IOException;
 import swarm.runtime.Subprocess;
 
 /// All that a check reads from the kernel with programs: six, for any number of networks.
-/// [Ipv6Guard] runs a seventh on a node with an IPv6 address.
+/// [Ipv6Guard] runs a seventh on a node with an IPv6 address or a closed port.
 ///
 /// | what we put into the kernel | listed in | compared by |
 /// |---|---|---|

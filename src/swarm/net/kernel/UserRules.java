@@ -14,7 +14,7 @@ import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
 
 /// Finds the operator's firewall rules that do not have their effect on a published port, and the
-/// command that corrects each.
+/// command that corrects each. A rule that [PortDecisions] applies is left out.
 ///
 /// A rule in DOCKER-USER is taken to mean what it does in Docker's swarm. There a forwarded packet
 /// keeps its port. Here it has another port, and mostly an address of the tunnel. So both packets
@@ -41,11 +41,15 @@ public final class UserRules {
     /// Whether forwarded packets enter DOCKER-USER. An engine that uses nftables writes no jump.
     private final boolean entered;
     private final Supplier<String> listIpv6;
-    /// INPUT of IPv6, with the rules for a stranger; empty until it is needed.
-    private Optional<FilterChain> inputIpv6 = Optional.empty();
+    private final PortDecisions decisions;
+    /// The output of `listIpv6`; empty until it is needed.
+    private Optional<List<String>> tableIpv6 = Optional.empty();
     /// The last argument of [#problem], and its result.
     private List<PortPath> checked = List.of();
     private Problem problem = Netfilter.NONE;
+
+    /// A client, and DOCKER-USER as it meets that chain.
+    private record Client(List<FilterRule.Option> traits, FilterChain chain) { }
 
     /// `cause` is a sentence that the names of ports complete.
     private record Fault(String cause, String command) {
@@ -64,6 +68,11 @@ public final class UserRules {
                 .map(line -> FilterRule.parse(line, 1)).toList();
         this.entered = table.stream().anyMatch(line -> line.endsWith(" -j " + CHAIN));
         this.listIpv6 = listIpv6;
+        this.decisions = new PortDecisions(user, input, entered, this::inputIpv6);
+    }
+
+    PortDecisions decisions() {
+        return decisions;
     }
 
     /// Returns the first rule that will lose its effect when a host leaves Docker's swarm for this
@@ -76,7 +85,7 @@ public final class UserRules {
                 .orElse("eth0");
         List<PortPath> paths = ports.stream().map(port -> PortPath.remote(port, link)).toList();
         List<Function<PortPath, Optional<Fault>>> checks = new ArrayList<>();
-        rules.clients().forEach(client -> checks.add(path -> unlikeDocker(client, path)));
+        rules.clients().forEach(client -> checks.add(path -> rules.unlikeDocker(client, path)));
         return firstProblem(checks, paths).text();
     }
 
@@ -108,27 +117,31 @@ public final class UserRules {
 
     /// The tunnel is opened only after the ports are closed where their clients arrive.
     private List<Function<PortPath, Optional<Fault>>> checks(List<PortPath> paths) {
-        List<FilterChain> clients = clients();
-        FilterChain stranger = clients.getFirst();
+        List<Client> clients = clients();
+        FilterChain stranger = clients.getFirst().chain();
         List<Function<PortPath, Optional<Fault>>> checks = new ArrayList<>();
         clients.forEach(client -> checks.add(path -> notEntered(client, path)));
         clients.forEach(client -> checks.add(path -> unlikeDocker(client, path)));
         for (List<FilterRule.Option> traits : clientsOfInput(paths)) {
             FilterChain inInput = input.forClient(traits);
-            FilterChain inUser = user.forClient(traits);
-            checks.add(path -> closedOnlyInInput(inInput, inUser, path));
+            Client client = client(traits);
+            checks.add(path -> closedOnlyInInput(inInput, client, path));
         }
-        clients.forEach(client -> checks.add(path -> tunnelBlocked(client, path)));
+        clients.forEach(client -> checks.add(path -> tunnelBlocked(client.chain(), path)));
         FilterChain otherNode = user.forClient(List.of(OTHER_NODE));
         checks.add(path -> otherNodesBlocked(otherNode, path));
         checks.add(path -> openOverIpv6(stranger, path));
         return checks;
     }
 
-    /// Returns DOCKER-USER as each client meets it, beginning with a stranger.
-    private List<FilterChain> clients() {
+    /// Returns a stranger, and the clients that DOCKER-USER names.
+    private List<Client> clients() {
         return Stream.concat(Stream.of(STRANGER), user.rules().map(FilterRule::traits)).distinct()
-                .limit(CLIENTS_MAX).map(user::forClient).toList();
+                .limit(CLIENTS_MAX).map(this::client).toList();
+    }
+
+    private Client client(List<FilterRule.Option> traits) {
+        return new Client(traits, user.forClient(traits));
     }
 
     /// Returns a stranger, and the sources that INPUT names for one of these ports.
@@ -142,27 +155,29 @@ public final class UserRules {
         return Stream.concat(Stream.of(STRANGER), named).distinct().limit(CLIENTS_MAX).toList();
     }
 
-    private Optional<Fault> notEntered(FilterChain client, PortPath path) {
-        if (entered || !client.drops(path.inDocker())) {
+    private Optional<Fault> notEntered(Client client, PortPath path) {
+        if (entered || !client.chain().drops(path.inDocker())
+                || decisions.closes(client.traits(), path)) {
             return Optional.empty();
         }
         return Optional.of(new Fault("no packet enters " + CHAIN + ", so it does not close",
                 "iptables -I FORWARD -j " + CHAIN));
     }
 
-    private static Optional<Fault> unlikeDocker(FilterChain client, PortPath path) {
+    private Optional<Fault> unlikeDocker(Client client, PortPath path) {
+        FilterChain chain = client.chain();
         FirstPacket meant = path.inDocker();
         Optional<FilterRule> found = path.forwarded().stream()
-                .flatMap(packet -> client.separating(meant, packet).stream()).findFirst();
-        if (found.isEmpty()) {
+                .flatMap(packet -> chain.separating(meant, packet).stream()).findFirst();
+        if (found.isEmpty() || decisions.closes(client.traits(), path)) {
             return Optional.empty();
         }
         FilterRule rule = found.get();
         String place = rule.chain() + " " + rule.position() + " ";
-        boolean meantClosed = client.drops(meant);
+        boolean meantClosed = chain.drops(meant);
         if (rule.matches(meant)) {
             return Optional.of(new Fault(rule, meantClosed ? "does not close" : "does not open",
-                    createTarget(client, rule) + "iptables -I " + place
+                    createTarget(chain, rule) + "iptables -I " + place
                             + rule.forOriginalPort(meant)));
         }
         return Optional.of(new Fault(rule, meantClosed ? "opens" : "blocks",
@@ -171,11 +186,11 @@ public final class UserRules {
 
     /// `ufw deny` and fail2ban write such rules. A port that DOCKER-USER closes to the same client
     /// needs no further one.
-    private Optional<Fault> closedOnlyInInput(FilterChain inInput, FilterChain inUser,
-            PortPath path) {
+    private Optional<Fault> closedOnlyInInput(FilterChain inInput, Client client, PortPath path) {
         FirstPacket packet = path.inDocker().untranslated();
-        Optional<FilterRule> rule = inInput.closingPort(packet);
-        if (rule.isEmpty() || inUser.drops(path.inDocker())) {
+        Optional<FilterRule> rule = inInput.closingPort(packet).filter(its -> !its.isUfwPolicy());
+        if (rule.isEmpty() || client.chain().drops(path.inDocker())
+                || decisions.closes(client.traits(), path)) {
             return Optional.empty();
         }
         FilterRule drop = inInput.dropping(packet).orElseThrow();
@@ -225,7 +240,7 @@ public final class UserRules {
 
     private Optional<Fault> openOverIpv6(FilterChain stranger, PortPath path) {
         FirstPacket packet = path.inDocker();
-        if (!path.ipv6() || !stranger.drops(packet) || inputIpv6().drops(packet.untranslated())) {
+        if (!path.ipv6() || !stranger.drops(packet) || isClosedOverIpv6(path)) {
             return Optional.empty();
         }
         return Optional.of(new Fault(CHAIN + " guards only IPv4, and ip6tables does not close",
@@ -233,12 +248,19 @@ public final class UserRules {
                         + packet.originalPort() + " -j DROP"));
     }
 
-    private FilterChain inputIpv6() {
-        if (inputIpv6.isEmpty()) {
-            List<String> table = listIpv6.get().lines().toList();
-            inputIpv6 = Optional.of(FilterChain.parse("INPUT", table).forClient(STRANGER));
+    private boolean isClosedOverIpv6(PortPath path) {
+        FirstPacket packet = path.inDocker().untranslated();
+        return decisions.closesIpv6(path)
+                || inputIpv6().filter(chain -> chain.forClient(STRANGER).drops(packet)).isPresent();
+    }
+
+    /// Returns INPUT of IPv6; empty if it cannot be listed.
+    private Optional<FilterChain> inputIpv6() {
+        if (tableIpv6.isEmpty()) {
+            tableIpv6 = Optional.of(listIpv6.get().lines().toList());
         }
-        return inputIpv6.get();
+        return tableIpv6.filter(lines -> !lines.isEmpty())
+                .map(lines -> FilterChain.parse("INPUT", lines));
     }
 
     private static Problem firstProblem(List<Function<PortPath, Optional<Fault>>> checks,

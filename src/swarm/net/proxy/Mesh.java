@@ -26,6 +26,8 @@ public final class Mesh implements AutoCloseable {
     /// The arguments of the last `set`.
     private volatile SharedMap<TaskId, Backend> backends = SharedMap.empty();
     private boolean kernelOnly;
+    /// The last result of [#awaitBound]. Used by the thread that writes the kernel's rules.
+    private Set<String> lastBound = Set.of();
 
     /// The tasks behind each port, by its name. No port is empty.
     private final TreeMap<String, TreeMap<TaskId, Way>> ways = new TreeMap<>();
@@ -99,7 +101,14 @@ public final class Mesh implements AutoCloseable {
 
     /// Returns the ports that are bound, such as `8080/tcp`, once all that were set are tried.
     public Set<String> awaitBound() {
-        return proxy.awaitStatus().bound();
+        lastBound = proxy.awaitStatus().bound();
+        return lastBound;
+    }
+
+    /// Opens the ports that [#awaitBound] has returned last to IPv6 clients. The firewall now drops
+    /// those clients to whom the operator has closed a port.
+    public void onRulesWritten() {
+        proxy.guarded = lastBound;
     }
 
     /// Closes the ports. Existing TCP connections continue until one of their ends closes them.

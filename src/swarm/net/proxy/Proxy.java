@@ -57,7 +57,9 @@ public final class Proxy implements AutoCloseable {
     volatile SortedMap<TaskId, Entrance> entrances = new TreeMap<>();
     /// See [Mesh#onMissingRule].
     volatile Runnable repair = () -> { };
-    /// When that was called last, in monotonic ms.
+    /// The bound ports for which the kernel has the operator's rules, see [Mesh#onRulesWritten].
+    volatile Set<String> guarded = Set.of();
+    /// When `repair` was called last, in monotonic ms.
     private long repairedAt = Time.now() - TICK_MS;
     private final Consumer<String> log;
     private final Consumer<Status> changed;
@@ -223,9 +225,10 @@ public final class Proxy implements AutoCloseable {
     /// Whether a port serves this client. The operator's rules in DOCKER-USER do not see the
     /// proxy's clients, so it must not stand in for a rule that is missing.
     boolean admits(PublishedPort port, InetAddress client) {
-        boolean admitted = !port.kernelOnly() || client instanceof Inet6Address
+        boolean isIpv6 = client instanceof Inet6Address;
+        boolean admitted = !port.kernelOnly() || isIpv6 && guarded.contains(port.name())
                 || client.isLoopbackAddress() || addresses.all().contains(client);
-        if (!admitted && Time.now() - repairedAt >= TICK_MS) {
+        if (!admitted && !isIpv6 && Time.now() - repairedAt >= TICK_MS) {
             repairedAt = Time.now();
             repair.run();
         }

@@ -111,6 +111,7 @@ public final class NodeTraffic implements AutoCloseable {
         engineRules.filter(_ -> overlay.usable()).ifPresent(EngineRulesMonitor::start);
         cleaner.onDecided(routes.live());
         overlay.set(routes.tables(), () -> {
+            mesh.onRulesWritten();
             cleaner.onApplied(routes.live());
             relay.set(routes.tables());
             file.run(() -> files.save(routes.known()));

@@ -16,6 +16,9 @@ class UserRulesTest {
             40_001, new FirstPacket.Destination("docker0", "172.17.0.2", 80));
     private static final String CLOSE_IPV6 =
             "ip6tables -I INPUT -i eth0 -p tcp --dport 8080 -j DROP";
+    /// The daemon copies no rule that follows these, because it cannot tell whom they admit.
+    private static final String MARKED = "-A DOCKER-USER -m mark --mark 0x1 -j ACCEPT\n";
+    private static final String MARKED_INPUT = "-A INPUT -m mark --mark 0x1 -j NFQUEUE\n";
     /// The rules of ufw-docker, shortened.
     private static final String UFW_DOCKER = """
             -A DOCKER-USER -j ufw-user-forward
@@ -65,20 +68,22 @@ class UserRulesTest {
     }
 
     private static void assertCorrectedBy(String before, String rule, String rules) {
-        assertEquals(before + "iptables -I DOCKER-USER " + rule, commandAtHost(rules, false));
-        assertEquals("", commandAtHost("-A DOCKER-USER " + rule + "\n" + rules, false));
+        String all = MARKED_INPUT + rules;
+        assertEquals(before + "iptables -I DOCKER-USER " + rule, commandAtHost(all, false));
+        assertEquals("", commandAtHost("-A DOCKER-USER " + rule + "\n" + all, false));
     }
 
     private static String open(String rules) {
-        return problem(rules).replaceFirst(".* published port (.*)\\. Run .*", "$1");
+        return problem(MARKED + MARKED_INPUT + rules)
+                .replaceFirst(".* published port (.*)\\. Run .*", "$1");
     }
 
     @Test void ruleForTheDestinationPortIsNamedWithTheRemedy() {
         assertEquals("the firewall rule \"-A DOCKER-USER -p tcp -m tcp --dport 8080 -j DROP\" does "
-                + "not close published port 8080/tcp. Run `iptables -I DOCKER-USER 1 -i eth0 -p "
+                + "not close published port 8080/tcp. Run `iptables -I DOCKER-USER 2 -i eth0 -p "
                 + "tcp -m conntrack --ctorigdstport 8080 --ctdir ORIGINAL -j DROP` there, also at "
                 + "boot; see swarm-net(7).",
-                problem("-A DOCKER-USER -p tcp -m tcp --dport 8080 -j DROP"));
+                problem(MARKED + "-A DOCKER-USER -p tcp -m tcp --dport 8080 -j DROP"));
         assertEquals("443/tcp, 8080/tcp", open("-A DOCKER-USER -p tcp -m multiport --dports "
                 + "443,8000:9999 -j REJECT --reject-with tcp-reset"));
         assertEquals("8080/udp", open("""
@@ -118,7 +123,7 @@ class UserRulesTest {
     @Test void ruleInInputAndAChainWithoutAJumpAreNamed() {
         assertEquals("8080/tcp", open("-A INPUT -p tcp -m tcp --dport 8080 -j DROP"));
         assertEquals("iptables -I FORWARD -j DOCKER-USER",
-                command(new UserRules("*filter\n-A DOCKER-USER -j DROP", () -> "")
+                command(new UserRules("*filter\n" + MARKED + "-A DOCKER-USER -j DROP", () -> "")
                         .problem(List.of(PortPath.remote(PORTS.getFirst(), "eth0")))));
     }
 
@@ -158,9 +163,9 @@ class UserRulesTest {
 
     /// fail2ban creates its chain at the first ban after a boot.
     @Test void commandCreatesTheChainThatItJumpsTo() {
-        assertEquals("iptables -N f2b 2>/dev/null || true; iptables -I DOCKER-USER 1 -i eth0 -p "
+        assertEquals("iptables -N f2b 2>/dev/null || true; iptables -I DOCKER-USER 2 -i eth0 -p "
                 + "tcp -m conntrack --ctorigdstport 8080 --ctdir ORIGINAL -j f2b",
-                command(problem("""
+                command(problem(MARKED + """
                         -A DOCKER-USER -p tcp -m tcp --dport 8080 -j f2b
                         -A f2b -s 203.0.113.9/32 -j REJECT""")));
     }
