@@ -443,10 +443,10 @@ class DeploymentTest {
         -p published=81,target=80,mode=host | --publish-rm 80 | \
         --publish-rm target=80,protocol=tcp,mode=host
         """)
-    void portThatStaysOpenIsReportedWithTheFlagThatClosesIt(String port, String wrong,
+    void portThatStaysOpenIsRefusedWithTheFlagThatClosesIt(String port, String wrong,
             String right) {
         site.create(port + " v1");
-        assertShows(0, UPDATE + "-d " + wrong + " web", wrong + " removes nothing", "use " + right);
+        assertShows(1, UPDATE + "-d " + wrong + " web", "cannot remove port", "use " + right);
         assertEquals("web\n", site.expect(0, UPDATE + "-d " + right + " web"));
         assertTrue(site.leader.view.services().getFirst().endpoint().ports().isEmpty());
     }
