@@ -201,7 +201,7 @@ public final class Export {
                     "PATH=$PATH:/usr/sbin:/sbin iptables-save 2>/dev/null"), "").text();
             String rule = UserRules.problemAfterMove(saved, ports);
             warnings.add("check `iptables -S DOCKER-USER` on each host: after the move, "
-                    + (rule.isEmpty() ? "rules with --dport and those of ufw-docker do not close a "
+                    + (rule.isEmpty() ? "a rule with --dport does not open a "
                             + "published port, see swarm-net(7)" : rule));
         }
     }
