@@ -74,10 +74,12 @@ class RestartSlow {
         String find = "grep -rlE 'word-[12]|d29yZC0[xy]' /dev/shm " + mount + " " + lab.dir()
                 + " || true";
         Lab.await("the old one is gone", () -> lab.shell(find).lines().size() == 1);
-        String copy = client + " cp $(" + client + " ps -aq -f status=exited -f label="
-                + "com.docker.swarm.node.id=" + lab.nodeId() + "):%s - | tar -xO";
-        assertTrue(lab.shell(copy.formatted("/etc/passwd")).ok().out().startsWith("root:"));
-        assertEquals("", lab.shell(copy.formatted("/run/secrets/key")).ok().out());
+        String ended = lab.shell(client + " ps -aq -f status=exited -f label="
+                + "com.docker.swarm.node.id=" + lab.nodeId()).ok().text();
+        assertTrue(lab.shell(client + " export " + ended + " | tar -xO etc/passwd").ok().out()
+                .startsWith("root:"));
+        CommandResult start = lab.shell(client + " start " + ended);
+        assertTrue(start.status() != 0 && start.err().contains(mount), start.toString());
         Path file = Path.of(lab.shell(find).text());
         assertTrue(file.startsWith(mount), file.toString());
         assertEquals("tmpfs", Files.getFileStore(file).type());

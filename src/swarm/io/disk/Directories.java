@@ -8,7 +8,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
@@ -17,13 +16,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.UUID;
 
-/// Checks, empties and deletes directories in places that other users can change.
+/// Checks and deletes directories in places that other users can change.
 public final class Directories {
     public static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     public static final Set<PosixFilePermission> ALL_READ =
             PosixFilePermissions.fromString("rwxr-xr-x");
-    /// The deepest level that a walk opens. Each level needs stack and file descriptors.
+    /// The deepest level that a deletion opens. Each level needs stack and file descriptors.
     private static final int DEPTH_MAX = 32;
 
     private Directories() { }
@@ -62,10 +61,14 @@ public final class Directories {
     /// Deletes a file, or a directory with its content, if it exists. Follows no link, even if the
     /// tree changes during the walk: each name is resolved in a directory that is open already.
     public static void delete(Path tree) throws IOException {
-        try (SecureDirectoryStream<Path> parent = openParent(tree)) {
+        try (DirectoryStream<Path> parent =
+                Files.newDirectoryStream(tree.toAbsolutePath().getParent())) {
+            if (!(parent instanceof SecureDirectoryStream<Path> secure)) {
+                throw new IOException("cannot delete " + tree + ": this system lacks openat(2)");
+            }
             boolean again = true;
             while (again) {
-                again = delete(parent, tree.getFileName(), parent, 0);
+                again = delete(secure, tree.getFileName(), secure, 0);
             }
         } catch (DirectoryIteratorException unreadable) {
             throw unreadable.getCause();
@@ -86,7 +89,12 @@ public final class Directories {
                 parent.move(name, top, Path.of(UUID.randomUUID().toString()));
                 return true;
             }
-            try (SecureDirectoryStream<Path> dir = open(parent, name)) {
+            // With the dot, opening fails on a named pipe. NOFOLLOW_LINKS would wait for a writer.
+            try (SecureDirectoryStream<Path> dir = parent.newDirectoryStream(name.resolve("."))) {
+                if (!attributes(dir, Path.of(".")).fileKey()
+                        .equals(attributes(parent, name).fileKey())) {
+                    throw new IOException("cannot delete " + name + ": it was replaced");
+                }
                 for (Path entry : dir) {
                     moved |= delete(dir, entry.getFileName(), depth == 0 ? dir : top, depth + 1);
                 }
@@ -98,61 +106,6 @@ public final class Directories {
             // It never existed, or another thread has deleted it.
         }
         return moved;
-    }
-
-    /// Replaces each regular file of a tree by an empty one. Like `delete`, it follows no link, and
-    /// a process that has a file open or mounted keeps the content.
-    public static void emptyFiles(Path tree) throws IOException {
-        try (SecureDirectoryStream<Path> parent = openParent(tree)) {
-            emptyFiles(parent, tree.getFileName(), 0);
-        } catch (DirectoryIteratorException unreadable) {
-            throw unreadable.getCause();
-        }
-    }
-
-    private static void emptyFiles(SecureDirectoryStream<Path> parent, Path name, int depth)
-            throws IOException {
-        BasicFileAttributes found = attributes(parent, name);
-        if (found.isRegularFile() && found.size() > 0) {
-            parent.deleteFile(name);
-            parent.newByteChannel(name,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)).close();
-        } else if (found.isDirectory()) {
-            if (depth == DEPTH_MAX) {
-                throw new IOException("cannot empty the files in " + name + ": it lies too deep");
-            }
-            try (SecureDirectoryStream<Path> dir = open(parent, name)) {
-                for (Path entry : dir) {
-                    emptyFiles(dir, entry.getFileName(), depth + 1);
-                }
-            }
-        }
-    }
-
-    private static SecureDirectoryStream<Path> openParent(Path path) throws IOException {
-        DirectoryStream<Path> parent = Files.newDirectoryStream(path.toAbsolutePath().getParent());
-        if (parent instanceof SecureDirectoryStream<Path> secure) {
-            return secure;
-        }
-        parent.close();
-        throw new IOException("cannot change " + path + ": this system lacks openat(2)");
-    }
-
-    /// Opens a directory in `parent`, unless a link has taken its place.
-    private static SecureDirectoryStream<Path> open(SecureDirectoryStream<Path> parent, Path name)
-            throws IOException {
-        // With the dot, opening fails on a named pipe. NOFOLLOW_LINKS would wait for a writer.
-        SecureDirectoryStream<Path> dir = parent.newDirectoryStream(name.resolve("."));
-        try {
-            Object opened = attributes(dir, Path.of(".")).fileKey();
-            if (!opened.equals(attributes(parent, name).fileKey())) {
-                throw new IOException("cannot change " + name + ": it was replaced");
-            }
-            return dir;
-        } catch (IOException refused) {
-            dir.close();
-            throw refused;
-        }
     }
 
     private static BasicFileAttributes attributes(SecureDirectoryStream<Path> parent, Path name)

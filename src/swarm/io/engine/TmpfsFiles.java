@@ -14,7 +14,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -26,9 +25,9 @@ import swarm.io.disk.Directories;
 import swarm.io.disk.StateDir;
 
 /// Stores the secrets and configs of containers as files on a tmpfs, so that they are never written
-/// to a disk. Each container has its own directory, named after it. Its files are emptied once
-/// the container has ended, because containers are never started twice. They are deleted with the
-/// container: the engine needs the source of every mount to copy any file out of it.
+/// to a disk. Each container has its own directory, named after it. The directory is deleted once
+/// the container has ended. The engine then refuses to start that container again, so no program
+/// runs without its secrets.
 ///
 /// A container with `--ipc=host` or a mount of `/dev` can read `/dev/shm`, so that is the last
 /// choice. Before it come the operator's tmpfs, the [PrivateTmpfs], and the runtime directory of
@@ -59,8 +58,6 @@ public final class TmpfsFiles {
     private final String ours;
     /// The directories of containers that are being created.
     private final Set<Path> making = new ConcurrentSkipListSet<>();
-    /// The directories of ended containers that a sweep has emptied, and need not read again.
-    private final Set<Path> emptied = new ConcurrentSkipListSet<>();
 
     /// Creates the store of the engine whose other files are in `home`.
     public TmpfsFiles(Path home) {
@@ -273,45 +270,23 @@ public final class TmpfsFiles {
         }
     }
 
-    /// Returns whether a container may still read its files.
-    public static boolean areNeededBy(Container container) {
-        return container.alive() || container.state() == Container.State.CREATED;
-    }
-
-    /// Empties the files of the containers that have ended, and deletes the directories of those
-    /// that are not listed. The list of containers must be newer than the list of directories.
-    public void sweep(List<Path> old, List<Container> containers) {
-        TreeMap<String, Container> named = new TreeMap<>();
-        containers.forEach(container -> named.put(container.name(), container));
-        emptied.retainAll(new TreeSet<>(old));
+    /// Deletes the directories of containers that have ended. The list of containers must be newer
+    /// than the list of directories.
+    public static void sweep(List<Path> old, List<Container> containers) {
+        TreeSet<String> needed = new TreeSet<>(containers.stream().filter(container ->
+                container.alive() || container.state() == Container.State.CREATED)
+                .map(Container::name).toList());
         for (Path dir : old) {
-            String name = dir.getFileName().toString().split(MARK, -1)[1];
             try {
-                if (!named.containsKey(name)) {
-                    discard(dir);
-                } else if (!areNeededBy(named.get(name)) && emptied.add(dir)) {
-                    empty(dir);
+                if (!needed.contains(dir.getFileName().toString().split(MARK, -1)[1])) {
+                    Directories.delete(dir);
+                    synchronized (MOUNTS) {
+                        PrivateTmpfs.unmountIfEmpty(dir.getParent());
+                    }
                 }
             } catch (IOException changed) {
                 // The next sweep tries again. One directory must not fail the engine's calls.
-                emptied.remove(dir);
             }
-        }
-    }
-
-    /// Files that cannot be emptied are deleted, so that no secret stays.
-    private static void empty(Path dir) throws IOException {
-        try {
-            Directories.emptyFiles(dir);
-        } catch (IOException refused) {
-            discard(dir);
-        }
-    }
-
-    private static void discard(Path dir) throws IOException {
-        Directories.delete(dir);
-        synchronized (MOUNTS) {
-            PrivateTmpfs.unmountIfEmpty(dir.getParent());
         }
     }
 

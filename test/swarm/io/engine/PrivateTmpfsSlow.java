@@ -49,9 +49,9 @@ class PrivateTmpfsSlow {
         assertEquals(mountPoint, first.getParent());
         assertEquals(0, dir.toFile().list().length);
         assertEquals("tmpfs", Files.getFileStore(first).type());
-        files.sweep(List.of(first), List.of());
+        TmpfsFiles.sweep(List.of(first), List.of());
         assertTrue(Files.exists(second));
-        files.sweep(List.of(second), List.of());
+        TmpfsFiles.sweep(List.of(second), List.of());
         assertFalse(PrivateTmpfs.isMounted(mountPoint));
     }
 
@@ -79,7 +79,7 @@ class PrivateTmpfsSlow {
         assertTrue(files.avoidShared());
         assertEquals(mountPoint, old.toRealPath().getParent());
         assertEquals(MAPPED_ROOT + 7, Directories.owner(TmpfsFiles.at(old, KEY)));
-        files.sweep(files.old(mapped), List.of());
+        TmpfsFiles.sweep(files.old(mapped), List.of());
         assertEquals(List.of(foreign.toFile()), List.of(shared.toFile().listFiles()));
         assertFalse(Files.isSymbolicLink(foreign));
     }

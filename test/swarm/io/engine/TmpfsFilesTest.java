@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import swarm.core.engine.Container;
 
-/// The sweep of secrets empties the files of ended containers, deletes those of removed ones, and
-/// changes nothing else.
+/// The sweep of secrets deletes the directories of ended containers, and nothing else.
 class TmpfsFilesTest {
     /// The prefix that every release derives from `/var/lib/swarm`.
     private static final String OURS = "swarm-dbbf8ceb-f6c7-397e-802e-02a37fa2b730~";
@@ -35,47 +34,34 @@ class TmpfsFilesTest {
     }
 
     private void sweep(Container... containers) throws IOException {
-        files.sweep(files.old(FileAccess.SAME), List.of(containers));
-    }
-
-    private static Container container(String name, Container.State state) {
-        return new Container("id", name, new TreeMap<>(), state, 1, 0, false, "", Optional.empty(),
-                List.of());
+        TmpfsFiles.sweep(files.old(FileAccess.SAME), List.of(containers));
     }
 
     @Test
-    void secretsAreEmptiedWhenTheirContainerEndsAndDeletedWithIt() throws IOException {
+    void secretsAreKeptUntilTheirContainerEnds() throws IOException {
         Path dir = directory("web.1.a~1234");
-        Path secret = Files.createDirectory(dir.resolve("run")).resolve("key");
-        Files.writeString(secret, "word");
-        sweep(container("web.1.a", Container.State.CREATED));
-        sweep(container("web.1.a", Container.State.RUNNING));
-        assertEquals("word", Files.readString(secret));
-        sweep(container("web.1.a", Container.State.EXITED));
-        assertEquals("", Files.readString(secret));
+        Path secret = Files.createFile(dir.resolve("key"));
+        sweep(new Container("id", "web.1.a", new TreeMap<>(), Container.State.RUNNING, 1, 0, false,
+                "", Optional.empty(), List.of()));
+        assertTrue(Files.exists(secret));
         sweep();
         assertFalse(Files.exists(dir));
     }
 
-    @Test
-    void emptyingChangesNoFileBehindALink() throws IOException {
-        Files.writeString(outside, "kept");
-        Files.createSymbolicLink(memory.resolve(OURS + "a~1"), outside.getParent());
-        Path dir = directory("a~2");
-        Files.createSymbolicLink(dir.resolve("directory"), outside.getParent());
-        Files.createSymbolicLink(dir.resolve("soft"), outside);
-        Files.createLink(dir.resolve("hard"), outside);
-        sweep(container("a", Container.State.EXITED));
-        assertEquals("kept", Files.readString(outside));
-        assertEquals("", Files.readString(dir.resolve("hard")));
+    private void sweep(Container.State state) throws IOException {
+        TmpfsFiles.sweep(files.old(FileAccess.SAME), List.of(new Container("id", "web.1.a",
+                new TreeMap<>(), state, 1, 0, false, "", Optional.empty(), List.of())));
     }
 
+    /// The engine would start the container again with any file in the secret's place.
     @Test
-    void secretThatLiesTooDeepToBeEmptiedIsDeleted() throws IOException {
-        Path dir = directory("a~1");
-        Path deep = Files.createDirectories(dir.resolve("d/".repeat(40)));
-        Files.writeString(deep.resolve("key"), "word");
-        sweep(container("a", Container.State.EXITED));
+    void noFileStaysOnceItsContainerHasEnded() throws IOException {
+        Path dir = directory("web.1.a~1234");
+        Path secret = Files.writeString(dir.resolve("key"), "word");
+        sweep(Container.State.CREATED);
+        sweep(Container.State.RUNNING);
+        assertEquals("word", Files.readString(secret));
+        sweep(Container.State.EXITED);
         assertFalse(Files.exists(dir));
     }
 
@@ -96,7 +82,7 @@ class TmpfsFilesTest {
         List<Path> old = files.old(FileAccess.SAME);
         Files.delete(dir);
         Files.createSymbolicLink(dir, outside.getParent());
-        files.sweep(old, List.of());
+        TmpfsFiles.sweep(old, List.of());
         assertTrue(Files.exists(outside));
     }
 

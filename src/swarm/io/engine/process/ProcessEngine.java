@@ -207,7 +207,7 @@ public final class ProcessEngine implements Engine {
         for (ProcessContainer task : containers.values()) {
             shown.add(task.inspect());
         }
-        files.sweep(old, shown.stream().filter(TmpfsFiles::areNeededBy).toList());
+        TmpfsFiles.sweep(old, shown);
         return shown;
     }
 
