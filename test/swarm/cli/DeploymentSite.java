@@ -20,10 +20,12 @@ import swarm.core.store.Change;
 /// swarm's time follows that of the client. The image decides what a container does:
 /// - `absent` cannot be pulled;
 /// - `crash` exits with 3 after two seconds, and `once` and `again` exit with 0;
+/// - `late` exits with 3 after twelve seconds, which is after the default monitoring period;
 /// - any other runs until it is stopped, which takes longer than the default monitoring period.
 final class DeploymentSite {
     private static final long STEP_MS = 200;
     private static final long RUN_MS = 2_000;
+    private static final long LATE_MS = 12_000;
     private static final long STOP_MS = 7_000;
     /// More pauses than any command here needs, so that one that hangs fails its test.
     private static final int PAUSES_MAX = 2_000;
@@ -149,7 +151,9 @@ final class DeploymentSite {
 
     private void stepContainer(Task task, Container container) {
         boolean isOver = leader.now - container.startMs() >= RUN_MS;
-        if (isOver && container.image().equals("crash")) {
+        boolean isLate = leader.now - container.startMs() >= LATE_MS;
+        if (isOver && container.image().equals("crash")
+                || isLate && container.image().equals("late")) {
             report(task, TaskState.FAILED, "task: non-zero exit (3)");
         } else if (isOver && container.image().matches("once|again")) {
             results.put(task.id(), container.image());

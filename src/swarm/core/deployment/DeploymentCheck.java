@@ -20,8 +20,8 @@ import swarm.core.replies.Deployment.Stage;
 import swarm.core.replies.TaskError;
 
 /// Returns the [Deployment] of a service. The result follows from stored facts, so it does not
-/// depend on when the caller began to ask, or on the leader. Only [Workload] and [Pause] read the
-/// history.
+/// depend on when the caller began to ask, or on the leader. Only [Workload], [Pause] and
+/// [Monitoring] read the history.
 ///
 /// The update's status alone is not enough: a first deployment has none, an update gets it only
 /// after a moment, and a completed update may have tolerated failures. But each new spec resets the
@@ -74,8 +74,9 @@ public final class DeploymentCheck {
         if (counts.reached() != counts.desired() || !counts.others().isEmpty()) {
             return waiting(Stage.STARTING, shortfall());
         }
-        if (slots.stream().flatMap(slot -> slot.serving().stream()).anyMatch(this::isMonitored)) {
-            return waiting(Stage.MONITORING, "its tasks are yet to pass the monitoring period");
+        Optional<String> monitored = monitoring().pending();
+        if (monitored.isPresent()) {
+            return waiting(Stage.MONITORING, monitored.get());
         }
         if (isUpdating()) {
             return waiting(Stage.FINISHING, "the update still monitors its tasks");
@@ -228,8 +229,15 @@ public final class DeploymentCheck {
                 .findFirst();
     }
 
-    private boolean isMonitored(ObservedTask task) {
-        return !task.hasHadStatusFor(service.monitorNs(), now);
+    private Monitoring monitoring() {
+        return new Monitoring(service.monitorNs(),
+                slots.stream().flatMap(slot -> slot.serving().stream()).toList(),
+                tasks.stream().filter(ObservedTask::upToDate).filter(this::hasCrashed).toList(),
+                now);
+    }
+
+    private boolean hasCrashed(ObservedTask task) {
+        return task.endedByItself() && task.shown().hasRun() && hasFailed(task);
     }
 
     /// Returns whether a replaced or outdated task still runs on a node that can report its end.
