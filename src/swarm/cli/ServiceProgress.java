@@ -19,6 +19,8 @@ import swarm.core.replies.Deployment;
 /// the monitoring time. So it follows a rollback to its end, and does not wait for old tasks to
 /// stop. While the swarm has no leader it continues to wait.
 ///
+/// Departs: an update that is rolled back fails, and is followed as long as that may happen.
+///
 /// On a terminal the lines are redrawn at their positions and truncated at the right edge, because
 /// wrapped lines would make the count of lines wrong. Elsewhere each line is printed once, so that
 /// a service that fails repeatedly does not fill a log.
@@ -55,7 +57,7 @@ final class ServiceProgress {
                 heardAt = environment.now().toEpochMilli();
                 showTasks(reading);
                 if (verify(reading, name, heardAt)) {
-                    warnOfRollback(reading);
+                    failIfRolledBack(reading);
                     return;
                 }
             } catch (CommandException refused) {
@@ -80,7 +82,7 @@ final class ServiceProgress {
                     + " paused: " + message + reading.details(context));
         }
         if (service.isRolledBack()) {
-            show("rollback", message);
+            show("rollback", service.rollbackChangesNothing() ? "nothing changes" : message);
         }
         showCounts(deployment.counts());
         if (deployment.isStuck() && !reading.goesOnElsewhere()) {
@@ -118,15 +120,24 @@ final class ServiceProgress {
                     + " seconds to verify that tasks are stable...");
             return false;
         }
+        if (mayStillRollBack(reading.service())) {
+            show("verify", "Waiting for the update to complete...");
+            return false;
+        }
         show("verify", "Service " + name + " converged"
                 + (deployment.rolledBack() ? " on its previous version" : ""));
         return true;
     }
 
-    /// As in Docker, the exit status stays 0.
-    private void warnOfRollback(ServiceReading reading) {
+    /// An update also monitors its tasks during its delay, which may be the longer time.
+    private static boolean mayStillRollBack(Service service) {
+        return service.updateIs(UpdateStatus.State.UPDATING)
+                && service.rollbackTarget().isPresent();
+    }
+
+    private void failIfRolledBack(ServiceReading reading) throws CommandException {
         if (reading.deployment().rolledBack()) {
-            context.environment.printError("Warning: " + reading.failureText(context) + "\n");
+            throw CommandException.of(reading.failureText(context));
         }
     }
 

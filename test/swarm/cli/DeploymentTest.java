@@ -174,12 +174,12 @@ class DeploymentTest {
                 "no restart attempt left", "non-zero exit (3)", "swarm service logs web");
     }
 
-    @Test void updateThatRollsBackExitsWith0AndWarns() {
+    @Test void updateThatRollsBackExitsWith1() {
         start(ROLLS_BACK + "v1");
-        assertShows(0, UPDATE + "--image crash web", "converged on its previous version",
-                "Warning: service web failed: the update was rolled back");
+        assertShows(1, UPDATE + "--image crash web", "converged on its previous version",
+                "service web failed: the update was rolled back");
         assertEquals("v1", site.images());
-        site.expect(0, UPDATE + "-q --image absent web");
+        site.expect(1, UPDATE + "-q --image absent web");
         assertEquals("web\n", site.world.out.toString());
         assertTrue(site.world.err.toString().contains("No such image"), site.world.err::toString);
     }

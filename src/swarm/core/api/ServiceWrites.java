@@ -7,6 +7,7 @@ import static swarm.core.api.GrpcCode.INVALID_ARGUMENT;
 import static swarm.core.api.GrpcCode.UNIMPLEMENTED;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -123,32 +124,64 @@ final class ServiceWrites {
             Service next = back ? rolledBack(old, latestView, moment.wallClock())
                     : updated(old, spec, latestView, moment.wallClock());
             next = withPorts(next.nextJobIteration(moment.wallClock()), latestView);
-            Json.Obj answer = Json.obj().with("Warnings", Json.NULL);
+            Json.Obj answer = ServiceNetworks.warned(Json.obj().with("Warnings", Json.NULL),
+                    latestView, spec);
             return new WriteResult.Propose(List.of(new Change.Update(next)),
-                    ApiResponse.json(200, ServiceNetworks.warned(answer, latestView, spec)));
+                    ApiResponse.json(200, back ? warnedOfRollback(answer, old) : answer));
         });
     }
 
-    /// Returns the service with a new spec. Content that a rotation has replaced lasts only as long
-    /// as the previous spec. So that spec stays if a deployment is repeated, or unfinished.
+    private static Json.Obj warnedOfRollback(Json.Obj answer, Service service) {
+        if (!service.rollbackChangesNothing()) {
+            return answer;
+        }
+        List<Json> warnings = new ArrayList<>(answer.arr("Warnings"));
+        warnings.add(new Json.Str("the rollback changes nothing, because the last update of "
+                + service.spec().name() + " changed nothing; deploy the version that you want"));
+        return answer.with("Warnings", new Json.Arr(warnings));
+    }
+
+    /// Returns the service with a new spec. The previous spec stays in two cases:
+    /// - The update to the present version is unfinished, and this one keeps that version, as a
+    ///   scale does. A rollback would otherwise give the unproved version to all replicas.
+    /// - It has content that a rotation has replaced, which lasts only as long as that spec, and
+    ///   the deployment is repeated or unfinished.
     ///
     /// Departs: Docker always replaces the previous spec, but never deletes a secret by itself.
     private static Service updated(Service old, ServiceSpec spec, View latestView, Instant now) {
         Service next = old.withSpec(spec, Optional.empty());
-        if (old.isRolledBack() || !rollbackHasOldContent(old, latestView)) {
+        if (old.isRolledBack()) {
             return next;
         }
-        if (old.updatePaused() || old.updateIs(UpdateStatus.State.UPDATING)) {
+        boolean hasOldContent = rollbackHasOldContent(old, latestView);
+        if (hasOldContent && isUpdatingOrPaused(old)) {
             // Even with no task left to replace, the update has to complete or pause.
             return next.withPreviousSpec(old.previousSpec()).withUpdateStatus(
                     new UpdateStatus(UpdateStatus.State.UPDATING, Optional.of(now),
                             Optional.empty(), "update in progress"));
         }
-        boolean repeated = spec.withRegistryAuth("").equals(old.spec().withRegistryAuth(""));
-        if (repeated) {
+        if (hasOldContent && spec.equalsExceptLogin(old.spec())) {
             return old.withSpec(spec, old.updateStatus()).withPreviousSpec(old.previousSpec());
         }
-        return next;
+        boolean keepsVersion = spec.hasSameTasks(old.spec());
+        return keepsVersion && hasUnfinishedUpdate(old, latestView, now)
+                ? next.withPreviousSpec(old.previousSpec()) : next;
+    }
+
+    private static boolean isUpdatingOrPaused(Service service) {
+        return service.updatePaused() || service.updateIs(UpdateStatus.State.UPDATING);
+    }
+
+    /// An update has no status at first, nor after a scale if it has no task left to replace. Its
+    /// tasks then show whether it is finished.
+    private static boolean hasUnfinishedUpdate(Service service, View latestView, Instant now) {
+        boolean hasNewVersion = !service.isJob() && service.previousSpec()
+                .filter(previous -> !previous.hasSameTasks(service.spec())).isPresent();
+        if (!hasNewVersion) {
+            return false;
+        }
+        return service.updateStatus().isPresent() ? isUpdatingOrPaused(service)
+                : !StoredDeployments.isDone(latestView, service, now);
     }
 
     /// Whether the previous spec has superseded content that the present one does not have.

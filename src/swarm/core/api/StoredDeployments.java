@@ -33,6 +33,12 @@ public final class StoredDeployments {
                 .of(service, view.tasksOf(service.id())).isStuck();
     }
 
+    /// Returns whether the present spec of a service runs, and has passed its monitoring.
+    static boolean isDone(View view, Service service, Instant now) {
+        return new StoredDeployments(view, now).of(service, view.tasksOf(service.id())).stage()
+                == Deployment.Stage.DONE;
+    }
+
     /// `tasks` are all tasks of the service.
     Deployment of(Service service, List<Task> tasks) {
         List<ObservedTask> observed = tasks.stream().map(task -> observed(task, service)).toList();

@@ -141,6 +141,11 @@ public record Service(@JsonName("ID") ServiceId id, Version version, Instant cre
         return rollsBackOnFailure && updating ? previousSpec : Optional.empty();
     }
 
+    /// Returns whether the previous spec is the present one. A rollback would run a job again.
+    public boolean rollbackChangesNothing() {
+        return !isJob() && previousSpec.filter(spec::equalsExceptLogin).isPresent();
+    }
+
     /// Returns whether the service has an update status, and in this state.
     public boolean updateIs(UpdateStatus.State state) {
         return updateStatus.filter(status -> status.state() == state).isPresent();

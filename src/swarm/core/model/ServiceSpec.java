@@ -45,6 +45,17 @@ public record ServiceSpec(String name, @WriteEmpty SortedMap<String, String> lab
         return rollbackConfig.orElse(UpdateConfig.DEFAULTS);
     }
 
+    /// Returns whether two specs differ at most in their registry credentials.
+    public boolean equalsExceptLogin(ServiceSpec other) {
+        return withRegistryAuth("").equals(other.withRegistryAuth(""));
+    }
+
+    /// Returns whether two specs have the same template and ports, whatever their credentials.
+    public boolean hasSameTasks(ServiceSpec other) {
+        return withRegistryAuth("").taskTemplate.equals(other.withRegistryAuth("").taskTemplate)
+                && endpoint().equals(other.endpoint());
+    }
+
     /// Returns a copy with another name.
     public ServiceSpec withName(String name) {
         return new ServiceSpec(name, labels, taskTemplate, mode, updateConfig, rollbackConfig,

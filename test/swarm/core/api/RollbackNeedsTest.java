@@ -85,7 +85,7 @@ final class RollbackNeedsTest {
         post(target + swarm.version("web") + "&rollback=previous", bad);
         swarm.task("web", 2, "node1", TaskState.RUNNING);
         post(target + swarm.version("web"), bad);
-        post(target + swarm.version("web"), bad);
+        post(target + swarm.version("web"), bad.replace("bad", "worse"));
         setStatus(UpdateStatus.State.PAUSED);
         for (String path : OLD.subList(0, 2)) {
             ApiResponse answer = swarm.ask("DELETE", path, "", "");
