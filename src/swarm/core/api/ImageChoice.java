@@ -115,6 +115,19 @@ public record ImageChoice(Service service, Json.Obj spec) {
         };
     }
 
+    /// Decides an update to the tag without a digest, if the manager has pulled another image with
+    /// that tag. As in Docker that image runs, unless it is a leftover: nodes pull by digest, so a
+    /// tag stays where the last `docker pull` put it. `isOlder` is empty if that is not known.
+    public Choice decidePulled(String digest, Optional<Boolean> isOlder) {
+        if (!isOlder.orElse(service.hasHad(digest))) {
+            return new Choice(spec, "");
+        }
+        return keep("no registry answers for image " + tag() + ", and this manager's copy is "
+                + "older, so the service keeps " + recorded() + "; to use the copy, run `swarm "
+                + "service update --image " + tag() + "@" + digest + " "
+                + service.spec().name() + "`");
+    }
+
     /// Returns a warning if the update asks for an image without a digest, while a manager cannot
     /// offer its build; otherwise "".
     public String absentBuildWarning(List<Node> nodes) {

@@ -2,6 +2,7 @@ package swarm.node.images;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -107,14 +108,44 @@ public record ImageResolver(ImageOrigins origins, View view, NodeId self) {
         if (rule.intent() == ImageChoice.Intent.OTHER) {
             return new Revised(update, rule.absentBuildWarning(view.nodes()));
         }
+        return reviseByOwnImage(update, rule, auth);
+    }
+
+    /// The registry is asked only if its answer matters, because Docker Hub counts each request.
+    private Revised reviseByOwnImage(ApiRequest update, ImageChoice rule, String auth)
+            throws IOException {
         Optional<ImageOrigins.Own> other =
                 origins.own(rule.tag()).filter(own -> !rule.recorded().endsWith(own.id()));
-        if (other.isEmpty() && rule.intent() != ImageChoice.Intent.DROP_DIGEST
-                || origins.published(rule.tag(), auth).isPresent()) {
+        boolean isBuild = other.isPresent() && origins.built(other.get());
+        boolean mayChange = isBuild || rule.intent() == ImageChoice.Intent.DROP_DIGEST;
+        if (!mayChange || origins.published(rule.tag(), auth).isPresent()) {
             return new Revised(update, "");
         }
-        return revised(update, rule.decide(other.isPresent() && origins.built(other.get())
-                ? Optional.of(build(other.get(), rule.recorded())) : Optional.empty()));
+        if (isBuild) {
+            return revised(update, rule.decide(Optional.of(build(other.get(), rule.recorded()))));
+        }
+        if (other.isPresent() && !hasDigestOf(rule.recorded(), other.get())) {
+            String digest = ImageReference.digestOrWhole(other.get().digests().getFirst());
+            return revised(update, rule.decidePulled(digest, isOlder(other.get(), rule)));
+        }
+        return revised(update, rule.decide(Optional.empty()));
+    }
+
+    private static boolean hasDigestOf(String image, ImageOrigins.Own own) {
+        return own.digests().stream().map(ImageReference::digestOrWhole)
+                .anyMatch(ImageReference.digestOrWhole(image)::equals);
+    }
+
+    /// Only the containerd store records the time of a pull. Otherwise the images' dates decide,
+    /// unless the service has a build of this node: that has lost its tag to the pulled image.
+    private Optional<Boolean> isOlder(ImageOrigins.Own pulled, ImageChoice rule)
+            throws IOException {
+        if (pulled.namedAt().isAfter(rule.service().updatedAt())
+                || origins.isBuild(rule.recorded())) {
+            return Optional.of(false);
+        }
+        Instant created = origins.createdAt(pulled.id()).orElse(Instant.EPOCH);
+        return origins.createdAt(rule.recorded()).map(created::isBefore);
     }
 
     private String rollbackWarning(Service service) throws IOException {

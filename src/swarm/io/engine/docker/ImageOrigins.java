@@ -53,6 +53,11 @@ public final class ImageOrigins {
                 here.arr("RepoDigests").stream().map(Json::asStr).toList()));
     }
 
+    /// Returns the date that an image's builder gave it; empty if the engine lacks the image.
+    public Optional<Instant> createdAt(String image) throws IOException {
+        return images.inspect(image).map(found -> time(found.str("Created")));
+    }
+
     /// Returns when the engine last gave an image any tag.
     static Instant taggedAt(Json.Obj image) {
         Instant tagged = time(image.obj("Metadata").str("LastTagTime"));
