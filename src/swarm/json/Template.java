@@ -10,9 +10,8 @@ import swarm.json.TemplateFunctions.Pair;
 
 /// Expands Go templates on JSON, as Docker's users need them: in services
 /// (`{{.Service.Name}}-{{.Task.Slot}}`) and in `--format`. Supports fields,
-/// variables, pipelines, `if`, `with`, `range`, trim markers, comments, and the
-/// functions of `TemplateFunctions`. `define` and `template` are missing, because a
-/// single line does not need them.
+/// variables, pipelines, `if`, `with`, `range`, `define`, `template`, trim markers, comments, and
+/// the functions of `TemplateFunctions`. Its texts are those of [GoString].
 ///
 /// [TemplateParser] makes a tree, which this class evaluates within a [TemplateBudget].
 ///
@@ -23,8 +22,11 @@ public final class Template {
     private final SortedMap<String, UnaryOperator<Json>> more;
     private final TemplateBudget budget;
     private final StringBuilder out = new StringBuilder();
-    /// The values of the variables, by their numbers.
-    private final TreeMap<Integer, Json> variables = new TreeMap<>();
+    private final TemplateParser parser;
+    /// The values of the variables, by their numbers. Each `template` action has its own.
+    private TreeMap<Integer, Json> variables = new TreeMap<>();
+    /// The number of blocks and `template` actions around the present node.
+    private int depth;
 
     /// A template that cannot be parsed or expanded, and why.
     public static final class TemplateException extends Exception {
@@ -50,16 +52,17 @@ public final class Template {
         /// Expands `text`. Fields that the data lacks are rejected.
         public String expand(String text) throws TemplateException {
             return !text.contains("{{") ? text
-                    : new Template(data, List.of(), new TreeMap<>(), budget).execute(text);
+                    : new Template(text, data, List.of(), new TreeMap<>(), budget).execute();
         }
     }
 
-    private Template(Json.Obj data, List<String> optional,
+    private Template(String text, Json.Obj data, List<String> optional,
             SortedMap<String, UnaryOperator<Json>> more, TemplateBudget budget) {
         this.data = data;
         this.optional = optional;
         this.more = more;
         this.budget = budget;
+        this.parser = new TemplateParser(text, more.keySet(), budget);
         variables.put(TemplateNode.ROOT, data);
     }
 
@@ -72,19 +75,21 @@ public final class Template {
     /// all. `more` has additional functions.
     public static String expand(String text, Json.Obj data, List<String> optional,
             SortedMap<String, UnaryOperator<Json>> more) throws TemplateException {
-        return new Template(data, optional, more, new TemplateBudget()).execute(text);
+        return new Template(text, data, optional, more, new TemplateBudget()).execute();
     }
 
-    private String execute(String text) throws TemplateException {
-        walk(new TemplateParser(text, more.keySet(), budget).parse(), data);
+    private String execute() throws TemplateException {
+        walk(parser.parse(), data);
         return out.toString();
     }
 
     private void walk(List<TemplateNode> nodes, Json dot) throws TemplateException {
+        TemplateBudget.checkDepth(depth++);
         for (TemplateNode node : nodes) {
             switch (node) {
                 case TemplateNode.Text text -> print(text.text());
                 case TemplateNode.Block block -> walk(block, dot);
+                case TemplateNode.Include include -> walk(include, dot);
                 case TemplateNode.Action action -> {
                     Json value = evaluate(action.value(), dot);
                     assign(action, Json.NULL, value);
@@ -94,6 +99,17 @@ public final class Template {
                 }
             }
         }
+        depth--;
+    }
+
+    private void walk(TemplateNode.Include include, Json dot) throws TemplateException {
+        budget.spend(include.name().length());
+        Json value = evaluate(include.value(), dot);
+        TreeMap<Integer, Json> outside = variables;
+        variables = new TreeMap<>();
+        variables.put(TemplateNode.ROOT, value);
+        walk(parser.defined(include.name()), value);
+        variables = outside;
     }
 
     private void walk(TemplateNode.Block block, Json dot) throws TemplateException {
@@ -160,7 +176,8 @@ public final class Template {
         values.addAll(piped);
         if (more.containsKey(name) && values.size() == 1) {
             Json result = more.get(name).apply(values.getFirst());
-            budget.spend(TemplateBudget.size(values.getFirst()) + TemplateBudget.size(result));
+            budget.spend(TemplateBudget.size(values.getFirst())
+                    + TemplateFunctions.shown(result).length());
             return result;
         }
         return TemplateFunctions.call(name, values, budget);

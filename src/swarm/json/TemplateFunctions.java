@@ -3,6 +3,8 @@ package swarm.json;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -14,14 +16,14 @@ import swarm.json.Template.TemplateException;
 /// The functions of templates: Go's own, those of Docker's client, and
 /// swarmkit's `join` of strings.
 ///
-/// Departs: `len` and `slice` count characters of Java, not bytes. Values that Go would print as
-/// `%!d(string=x)` are rejected.
+/// Departs: values that Go would print as `%!d(string=x)` are rejected.
 final class TemplateFunctions {
     private static final List<String> UNARY =
             List.of("json", "len", "lower", "not", "title", "upper");
     private static final List<String> BINARY = List.of("ge", "gt", "le", "lt", "split");
     private static final List<String> UP_TO_THREE =
-            List.of("and", "html", "index", "or", "print", "printf", "println", "slice");
+            List.of("and", "html", "index", "or", "print", "printf", "println", "slice",
+                    "urlquery");
     private static final List<String> VARIADIC = List.of("eq", "join", "ne");
     /// Flags, width and precision, verb.
     private static final Pattern VERB =
@@ -64,14 +66,9 @@ final class TemplateFunctions {
                     ? (long) arr.items().size() * shown(of.getLast()).length()
                     : (long) of.size() * shown(first).length());
             case "eq", "ne" -> budget.spend((of.size() - 2) * TemplateBudget.size(first));
-            case "printf" -> {
-                for (Matcher verb = VERB.matcher(shown(first)); verb.find(); ) {
-                    budget.spend(verb.group(3).equals("f") ? DOUBLE_DIGITS : 0);
-                    for (String width : verb.group(2).split("\\.")) {
-                        budget.spend(Integer.parseInt("0" + width));
-                    }
-                }
-            }
+            case "len" -> budget.spend(first.asStr().length());
+            case "printf" -> payForVerbs(of, budget);
+            case "urlquery" -> budget.spend(2L * GoString.bytes(printed(of)).length);
             case "split" -> {
                 String text = shown(first);
                 String separator = shown(of.getLast());
@@ -84,6 +81,22 @@ final class TemplateFunctions {
                 }
             }
             default -> budget.spend(0);
+        }
+    }
+
+    private static void payForVerbs(List<Json> of, TemplateBudget budget) throws TemplateException {
+        Iterator<Json> values = of.listIterator(1);
+        for (Matcher verb = VERB.matcher(shown(of.getFirst())); verb.find(); ) {
+            boolean takesValue = !verb.group(3).equals("%") && values.hasNext();
+            Json value = takesValue ? values.next() : Json.NULL;
+            budget.spend(switch (verb.group(3)) {
+                case "f" -> DOUBLE_DIGITS;
+                case "q", "x", "X" -> 2L * length(value);
+                default -> 0;
+            });
+            for (String width : verb.group(2).split("\\.")) {
+                budget.spend(Integer.parseInt("0" + width));
+            }
         }
     }
 
@@ -119,6 +132,7 @@ final class TemplateFunctions {
                     List.of(shown(first).split(Pattern.quote(shown(last)), -1)));
             case "title" -> new Json.Str(FIRST_LETTER.matcher(shown(first)).replaceAll(
                     letter -> Matcher.quoteReplacement(inCase(letter.group(), true).value())));
+            case "urlquery" -> new Json.Str(GoString.queryEscaped(printed(of)));
             default -> inCase(shown(first), true);
         };
     }
@@ -174,18 +188,20 @@ final class TemplateFunctions {
 
     private static String html(String text) {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
-                .replace("\"", "&#34;").replace("'", "&#39;");
+                .replace("\"", "&#34;").replace("'", "&#39;").replace('\0', '\ufffd');
     }
 
     private static int length(Json value) {
-        return value.asStr().length() + value.asArr().size() + value.asObj().members().size();
+        return GoString.bytes(value.asStr()).length + value.asArr().size()
+                + value.asObj().members().size();
     }
 
     private static Json slice(Json of, List<Json> bounds) throws TemplateException {
         int to = bounds.size() < 2 ? length(of) : whole(bounds.getLast(), length(of));
         int from = bounds.isEmpty() ? 0 : whole(bounds.getFirst(), to);
         return of instanceof Json.Arr arr ? new Json.Arr(arr.items().subList(from, to))
-                : new Json.Str(of.asStr().substring(from, to));
+                : new Json.Str(
+                        GoString.of(Arrays.copyOfRange(GoString.bytes(of.asStr()), from, to)));
     }
 
     /// Returns the value at an index or key. A missing key of a map is empty, a missing
@@ -249,12 +265,17 @@ final class TemplateFunctions {
     /// Formats one value. Java's formats differ from Go's in that they do not pad text with zeros.
     private static String formatted(String flags, String width, String verb, Json value)
             throws TemplateException {
+        boolean isPlainHex = verb.equalsIgnoreCase("x") && flags.isEmpty() && width.isEmpty();
+        if (isPlainHex && value instanceof Json.Str(String string)) {
+            HexFormat hex = verb.equals("x") ? HexFormat.of() : HexFormat.of().withUpperCase();
+            return hex.formatHex(GoString.bytes(string));
+        }
         boolean text = "svqt".contains(verb);
         String how = "%" + (text ? flags.replace("0", "") : flags) + width + (text ? "s" : verb);
         try {
             String shown = String.format(Locale.ROOT, how, switch (verb) {
-                case "q" -> new Json.Str(shown(value)).text();
-                case "d", "x" -> new BigInteger(value.text());
+                case "q" -> GoString.quoted(shown(value));
+                case "d", "x", "X" -> new BigInteger(value.text());
                 case "f" -> Double.valueOf(value.text());
                 default -> shown(value);
             });

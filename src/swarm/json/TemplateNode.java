@@ -18,6 +18,9 @@ sealed interface TemplateNode {
     record Block(String keyword, Action head, List<TemplateNode> body,
             List<TemplateNode> otherwise) implements TemplateNode { }
 
+    /// Expands the template that `define` has given this name, with the value as its dot.
+    record Include(String name, Expression value) implements TemplateNode { }
+
     /// A part of an action that has a value.
     sealed interface Expression { }
 

@@ -13,7 +13,9 @@ import swarm.json.TemplateNode.Expression;
 
 /// Parses a template to a tree by recursive descent, with one method for each rule:
 ///
-///     sequence = { text | "{{" ( comment "}}" | action | block ) }
+///     sequence = { text | "{{" ( comment "}}" | action | block | define | include ) }
+///     define   = "define" string "}}" sequence "{{end}}"
+///     include  = "template" string [ pipeline ] "}}"
 ///     block    = keyword action sequence
 ///                ( "{{else" block | [ "{{else}}" sequence ] "{{end}}" )
 ///     action   = [ variable [ "," variable ] ( ":=" | "=" ) ] pipeline "}}"
@@ -34,6 +36,8 @@ final class TemplateParser {
     private final TemplateBudget budget;
     /// The numbers of the variables by name, for each open scope, outermost first.
     private final List<TreeMap<String, Integer>> scopes = new ArrayList<>();
+    /// The bodies of the `define` actions so far, by name.
+    private final TreeMap<String, List<TemplateNode>> defined = new TreeMap<>();
     /// The tokens of the current action. The last one is `END`. The end of the source is an action
     /// with one empty token.
     private final List<String> words = new ArrayList<>();
@@ -60,6 +64,14 @@ final class TemplateParser {
         return nodes;
     }
 
+    /// Returns the body of the `define` with this name. Call it after `parse`.
+    List<TemplateNode> defined(String name) throws TemplateException {
+        if (!defined.containsKey(name)) {
+            throw new TemplateException("template \"" + name + "\" is not defined");
+        }
+        return defined.get(name);
+    }
+
     private List<TemplateNode> sequence(int depth) throws TemplateException {
         scopes.add(new TreeMap<>());
         List<TemplateNode> nodes = new ArrayList<>();
@@ -68,6 +80,10 @@ final class TemplateParser {
             if (word().startsWith("/*")) {
                 next++;
                 expect(END);
+            } else if (depth == 0 && took("define")) {
+                define();
+            } else if (took("template")) {
+                nodes.add(include(depth));
             } else {
                 nodes.add(KEYWORDS.contains(word()) ? block(depth + 1) : action(depth));
             }
@@ -95,7 +111,43 @@ final class TemplateParser {
             budget.spend(matcher.end() - at);
             words.add(matcher.start(1) < 0 ? matcher.group(2) : END);
         }
-        return new TemplateNode.Text(took("-") ? text.stripTrailing() : text);
+        return new TemplateNode.Text(took("-") ? trimmed(text) : text);
+    }
+
+    /// Go trims only these blanks, and no others of Unicode.
+    private static String trimmed(String text) {
+        int end = text.length();
+        while (end > 0 && " \t\r\n".indexOf(text.charAt(end - 1)) >= 0) {
+            end--;
+        }
+        return text.substring(0, end);
+    }
+
+    /// The body sees no variable from outside, except for its own `$`.
+    private void define() throws TemplateException {
+        String name = templateName();
+        expect(END);
+        TreeMap<String, Integer> outside = scopes.removeLast();
+        List<TemplateNode> body = sequence(1);
+        scopes.add(outside);
+        expect("end");
+        expect(END);
+        if (defined.put(name, body) != null) {
+            throw new TemplateException("template \"" + name + "\" is defined twice");
+        }
+    }
+
+    private TemplateNode include(int depth) throws TemplateException {
+        String name = templateName();
+        Expression value =
+                word().equals(END) ? new TemplateNode.Constant(Json.NULL) : pipeline(depth);
+        expect(END);
+        return new TemplateNode.Include(name, value);
+    }
+
+    private String templateName() throws TemplateException {
+        require(word().startsWith("\"") || word().startsWith("`"), "a name in quotes");
+        return constant(words.get(next++)).value().asStr();
     }
 
     private TemplateNode block(int depth) throws TemplateException {
@@ -187,8 +239,6 @@ final class TemplateParser {
                         word.substring(dot));
             }
             case '.' -> field(new TemplateNode.Dot(), word);
-            case '`' ->
-                new TemplateNode.Constant(new Json.Str(word.substring(1, word.length() - 1)));
             default -> constant(word);
         };
     }
@@ -197,8 +247,11 @@ final class TemplateParser {
         return path.isEmpty() ? of : new TemplateNode.Field(of, path);
     }
 
-    /// Constants have the syntax of JSON, except for `nil`.
-    private static Expression constant(String word) throws TemplateException {
+    /// Constants have the syntax of JSON, except for `nil` and raw strings.
+    private static TemplateNode.Constant constant(String word) throws TemplateException {
+        if (word.startsWith("`")) {
+            return new TemplateNode.Constant(new Json.Str(word.substring(1, word.length() - 1)));
+        }
         try {
             Json value = Json.parse(word.equals("nil") ? "null" : word.replace("\t", "\\t"));
             if (value instanceof Json.Num) {

@@ -1,6 +1,5 @@
 package swarm.core.agent;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import swarm.core.model.FileReference;
 import swarm.core.model.Mount;
 import swarm.core.model.Task;
 import swarm.core.protocol.DependencyUse;
+import swarm.json.GoString;
 import swarm.json.Json;
 import swarm.json.Template;
 
@@ -88,8 +88,7 @@ final class DependencyStore {
                 .orElse(Json.NULL));
         String text;
         try {
-            text = Template.expand(new String(spec.data(), StandardCharsets.UTF_8), data,
-                    List.of(), functions);
+            text = Template.expand(GoString.of(spec.data()), data, List.of(), functions);
         } catch (Template.TemplateException templateException) {
             throw new UnusableException(
                     "expanding " + spec.name() + " failed: " + templateException.getMessage());
@@ -99,14 +98,13 @@ final class DependencyStore {
                     + missing.getFirst()
                     + ", which the task does not have");
         }
-        return text.getBytes(StandardCharsets.UTF_8);
+        return GoString.bytes(text);
     }
 
     private Json text(List<? extends FileReference> files, Json name, List<String> missing) {
         Optional<String> text = files.stream().filter(file ->
                 file.file().orElseThrow().name().equals(name.asStr())).findFirst()
-                .map(file -> new String(held.get(file.id()).spec().data(),
-                        StandardCharsets.UTF_8));
+                .map(file -> GoString.of(held.get(file.id()).spec().data()));
         missing.addAll(text.isPresent() ? List.of() : List.of(name.text()));
         return new Json.Str(text.orElse(""));
     }
