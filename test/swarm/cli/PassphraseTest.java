@@ -2,7 +2,9 @@ package swarm.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import swarm.cli.command.Passphrase;
 import swarm.io.disk.Backup;
 import swarm.json.Json;
@@ -34,10 +37,54 @@ class PassphraseTest {
         assertNotEquals(text("пароль", koi8), text("привет", koi8));
     }
 
+    private static List<String> candidates(byte[] input) throws IOException {
+        return Passphrase.candidates(read(input), StandardCharsets.US_ASCII);
+    }
+
+    private static byte[] read(byte[] input) throws IOException {
+        return Passphrase.throughFirstText(new ByteArrayInputStream(input));
+    }
+
     @Test
-    void asciiIsTriedOnce() {
-        assertEquals(List.of("pass"), Passphrase.candidates(
-                "pass".getBytes(StandardCharsets.UTF_8), StandardCharsets.US_ASCII));
+    void asciiIsTriedOnceAndThenOnlyWithByteOrderMarks() throws IOException {
+        assertEquals(List.of("ab", "\ufeffab", "ÿþa\0b\0", "þÿ\0a\0b\0", "þÿ\0a\0b"),
+                candidates("ab\n".getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// In UTF-16, `č` and `上` have the byte of a line break.
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void fileFromWindowsGivesTheTypedText(String encoding) throws IOException {
+        for (String rest : List.of("", "\n", "\r\nmore\r\n")) {
+            byte[] file = ("\ufeffpäss č上 word" + rest).getBytes(encoding);
+            assertEquals("päss č上 word", Passphrase.text(read(file)));
+        }
+    }
+
+    /// The last column is the text that 0.13.0 has sealed with.
+    @ParameterizedTest
+    @CsvSource({"ab, UTF-8, \ufeffab", "ab, UTF-16LE, ÿþa_b_", "ab, UTF-16BE, þÿ_a_b_",
+            "ačb, UTF-16LE, ÿþa_", "a€, windows-1252, a\u0080"})
+    void oldFileOpensWithTheSameBytesAndWithTheTypedText(String typed, String encoding,
+            String sealed) throws IOException {
+        String start = encoding.startsWith("UTF") ? "\ufeff" : "";
+        String old = sealed.replace('_', '\0');
+        assertTrue(candidates((start + typed + "\r\n").getBytes(encoding)).contains(old));
+        assertTrue(candidates(typed.getBytes(StandardCharsets.UTF_8)).contains(old));
+    }
+
+    @Test
+    void lineAfterABlankOneIsNoPassphrase() throws IOException {
+        assertEquals("", Passphrase.text(read("\nword\n".getBytes(StandardCharsets.UTF_8))));
+    }
+
+    @Test
+    void wideTextWithoutAMarkSealsNoFile() {
+        ScriptedEnvironment world = new ScriptedEnvironment("world.json");
+        world.respondWith("GET /swarm/unlockkey", 200, Json.obj().with("UnlockKey", ""));
+        world.input = "p\0a\0s\0s\0";
+        assertEquals(1, world.run("backup", "file"));
+        assertTrue(world.err.toString().contains("UTF-16 without a byte order mark"));
     }
 
     /// The file of a weakened passphrase would open with other passphrases too.

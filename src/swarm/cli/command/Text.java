@@ -11,7 +11,7 @@ import swarm.json.Json;
 public final class Text {
     /// The character that a decoder puts in place of bytes that it cannot read.
     static final char LOST = '\ufffd';
-    private static final String BYTE_ORDER_MARK = "\ufeff";
+    static final String BYTE_ORDER_MARK = "\ufeff";
 
     private Text() {
     }
@@ -19,15 +19,7 @@ public final class Text {
     /// Returns the lines of a text file: UTF-8, or UTF-16 with a byte order mark. Other encodings
     /// are refused, because they cannot be told apart.
     static List<String> lines(String path, Environment environment) throws CommandException {
-        byte[] bytes = environment.file(path);
-        Charset charset = StandardCharsets.UTF_8;
-        for (Charset wide : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            if (Arrays.equals(Arrays.copyOf(bytes, 2), BYTE_ORDER_MARK.getBytes(wide))) {
-                charset = wide;
-            }
-        }
-        List<String> lines = new String(bytes, charset).lines()
-                .map(line -> line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line).toList();
+        List<String> lines = decoded(environment.file(path));
         for (int at = 0; at < lines.size(); at++) {
             if (lines.get(at).indexOf(LOST) >= 0 || lines.get(at).indexOf(0) >= 0) {
                 throw CommandException.of("cannot read " + path + ": line " + (at + 1)
@@ -35,6 +27,23 @@ public final class Text {
             }
         }
         return lines;
+    }
+
+    /// Returns the lines of typed or saved bytes, without byte order marks. Bytes that do not fit
+    /// the encoding become [#LOST].
+    static List<String> decoded(byte[] bytes) {
+        return new String(bytes, encoding(bytes)).lines()
+                .map(line -> line.replaceFirst("^" + BYTE_ORDER_MARK + "+", "")).toList();
+    }
+
+    /// Returns the encoding of a text that begins with these bytes.
+    static Charset encoding(byte[] bytes) {
+        for (Charset wide : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            if (Arrays.equals(Arrays.copyOf(bytes, 2), BYTE_ORDER_MARK.getBytes(wide))) {
+                return wide;
+            }
+        }
+        return StandardCharsets.UTF_8;
     }
 
     /// Returns the content of a text file, with Unix line ends.

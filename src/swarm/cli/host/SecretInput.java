@@ -17,12 +17,12 @@ final class SecretInput {
     }
 
     /// Reads a line from `in`, the stream of `device`. If the device is a terminal, `show` gets the
-    /// prompt.
+    /// prompt. Otherwise the result includes the blank lines before that line.
     static byte[] read(Redirect device, InputStream in, String prompt, Consumer<String> show)
             throws IOException {
         Optional<String> settings = stty(device, "-g");
         if (settings.isEmpty()) {
-            return Passphrase.line(in);
+            return Passphrase.throughFirstText(in);
         }
         Runnable restore = () -> stty(device, settings.get());
         // For an interrupt. A command that finishes halts, and runs no hooks.
