@@ -63,7 +63,7 @@ public interface Environment extends Api {
 
     /// Reads a token or key, which the user may have pasted.
     default String readSecret(String prompt) throws CommandException {
-        return Text.pasted(Passphrase.text(readHidden(prompt)));
+        return Passphrase.token(readHidden(prompt));
     }
 
     /// Returns the encoding of the user's locale.

@@ -34,6 +34,10 @@ public final class SealedFiles {
         if (passphrase.isEmpty()) {
             throw CommandException.of("cannot write the " + noun + ": the passphrase is empty");
         }
+        if (Passphrase.isWide(passphrase)) {
+            throw CommandException.of("cannot write the " + noun + ": the passphrase has NUL "
+                    + "characters, as in UTF-16 without a byte order mark; give it in UTF-8");
+        }
         if (Passphrase.weakened(passphrase)) {
             throw CommandException.of("cannot write the " + noun + ": the passphrase has the "
                     + "character U+FFFD, which stands for text that was lost; give it in UTF-8");
