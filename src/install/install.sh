@@ -76,6 +76,7 @@ install_and_start() {
         || fail "systemd has another unit of that name; remove $unit, and try again"
     java_outlasts_a_boot \
         || fail "the Java in $java_home may be gone after a boot; move it to /opt, and try again"
+    ! has_systemd || refuse_misread_settings
     find_daemon
     [ -n "$pid" ] || warn_of_users_daemons
     if has_systemd; then
@@ -131,6 +132,7 @@ name_next_step() {
 
 # Copies the files for `make install`, and starts nothing.
 copy_to_this_host() {
+    ! has_systemd || refuse_misread_settings
     find_unit
     [ "$UNITDIR" != "$PREFIX/lib/systemd/system" ] || follow_unit
     avoid_late_mount

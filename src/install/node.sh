@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # `sudo` is set by install.sh
+# shellcheck shell=sh disable=SC2154 # `here` and `sudo` are set by install.sh
 # The daemon that already runs on this host, and its settings; to be sourced by install.sh.
 #
 # A daemon does not save its settings, so they are read from its process (proc(5)). A setting is
@@ -12,6 +12,7 @@ settings='SWARM_HOST SWARM_DATA_DIR SWARM_ENGINE SWARM_HOSTNAME SWARM_GROUP SWAR
 warning_s=10
 
 options=$(env | grep '^SWARM_' || true)
+file_settings=$(sh "$here/settings.sh" print 2>/dev/null || true)
 # The daemons that make the class caches must not get them.
 for name in $settings; do
     case $name in SWARM_*) unset "$name" ;; esac
@@ -45,8 +46,12 @@ unit_setting() {
     has_systemd || { or_default "$1" ''; return; }
     or_default "$1" "$({
         unit_property Environment | tr ' ' '\n'
-        cat /etc/default/swarm 2>/dev/null
-    } | last_value "$1" | sed "s/ *\$//; s/^\([\"']\)\(.*\)\1\$/\2/")"
+        printf '%s\n' "$file_settings"
+    } | last_value "$1")"
+}
+
+refuse_misread_settings() {
+    misread=$(sh "$here/settings.sh" check 2>&1) || fail "$misread"
 }
 
 # Prints a setting of the process $pid. Each option is first joined with its value.

@@ -44,8 +44,9 @@ class BuildSlow {
         make("install", place[0], place[1], place[2]);
         assertTrue(Files.readString(scratch.resolve("etc/units/swarm.service"))
                 .contains("ExecStart=/usr/bin/swarm daemon\n"));
-        assertEquals("await-clients.sh\nawait-mount.sh\ndocker-socket.sh\njdk.sh\nstop-tasks.sh\n"
-                + "swarm.jar", CommandResult.run("ls", scratch + "/usr/lib/swarm").text());
+        assertEquals("await-clients.sh\nawait-mount.sh\ndocker-socket.sh\njdk.sh\nsettings.sh\n"
+                + "stop-tasks.sh\nswarm.jar",
+                CommandResult.run("ls", scratch + "/usr/lib/swarm").text());
         make("uninstall", place[0], place[1], place[2]);
         assertEquals("", CommandResult.run("find", scratch.toString(), "-type", "f").text());
     }

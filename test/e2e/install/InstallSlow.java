@@ -43,6 +43,13 @@ class InstallSlow {
     void initStartsTheUnitAndARestartReturnsWhenTheDaemonAnswers() throws IOException {
         run("""
             grep -F 'Next: `systemctl enable --now swarm`' /installed
+            : 'a line that systemd would misread is refused by the commands and by the unit'
+            echo 'export SWARM_DATA_DIR=/data' >> /etc/default/swarm
+            swarm init 2>&1 | grep -F 'line 3 (SWARM_DATA_DIR) begins with `export`'
+            swarm install 2>&1 | grep '^cannot install swarm: .* line 3 '
+            if systemctl start swarm; then false; fi
+            systemctl stop swarm
+            sed -i /export/d /etc/default/swarm
             swarm init --advertise-addr 127.0.0.1 2> /warned
             grep -F 'this node will not start at boot. Run `swarm install`' /warned
             first=$(main)

@@ -2,6 +2,7 @@ package swarm.cli.host;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -49,6 +50,17 @@ final class Installer {
         } catch (IOException failed) {
             throw CommandException.of("unpack the installer into "
                     + System.getProperty("java.io.tmpdir"), failed);
+        }
+    }
+
+    /// Returns the text of a script in `src/install`.
+    static String script(String name) throws IOException {
+        try (InputStream in =
+                ClassLoader.getSystemResourceAsStream(CARRIED + "src/install/" + name)) {
+            if (in == null) {
+                throw new IOException("the jar lacks " + name + "; build it with `make`");
+            }
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

@@ -59,9 +59,8 @@ final class SystemdUnit {
             }
         }
         lines.removeAll(List.of("SWARM_DATA_DIR=/var/lib/swarm", "SWARM_ENGINE=docker"));
-        if (!lines.isEmpty() && Files.isReadable(SETTINGS)) {
-            Files.readAllLines(SETTINGS)
-                    .forEach(line -> lines.remove(line.replaceAll("['\"]", "").strip()));
+        if (!lines.isEmpty()) {
+            lines.removeAll(settings());
         }
         return lines.isEmpty() || !run("systemctl", "--quiet", "is-enabled", NAME)
                 ? Optional.empty()
@@ -70,13 +69,28 @@ final class SystemdUnit {
                         + ", and run `systemctl restart swarm`.");
     }
 
+    /// Returns the settings in the unit's file as `NAME=value`.
+    ///
+    /// @throws IOException if systemd would misread a line
+    private static List<String> settings() throws IOException, InterruptedException {
+        Process reader = new ProcessBuilder("sh", "-c", Installer.script("settings.sh"), "sh",
+                "print").start();
+        List<String> lines = reader.inputReader().lines().toList();
+        String misread = String.join("\n", reader.errorReader().lines().toList());
+        if (reader.waitFor() != 0) {
+            throw new IOException(misread);
+        }
+        return lines;
+    }
+
     private static boolean isBooted() {
         return Files.isDirectory(Path.of("/run/systemd/system"));
     }
 
     /// Starts the unit and waits until its daemon is ready or has failed. Returns whether it is
-    /// ready.
+    /// ready. The unit checks its settings too, but reports only to the journal.
     static boolean start() throws IOException, InterruptedException {
+        settings();
         return run("systemctl", "start", NAME);
     }
 
