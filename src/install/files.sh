@@ -95,7 +95,7 @@ assemble() {
     cat "$JAR" > "$tree/lib/swarm/swarm.jar"
     # New caches for the installed jar need its date.
     ! has_this_jar || touch -r "$lib/swarm.jar" "$tree/lib/swarm/swarm.jar"
-    for script in await-clients.sh await-mount.sh docker-socket.sh stop-tasks.sh; do
+    for script in await-clients.sh await-mount.sh docker-socket.sh settings.sh stop-tasks.sh; do
         cat "$here/$script" > "$tree/lib/swarm/$script"
     done
     add_launcher
