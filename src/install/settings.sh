@@ -20,6 +20,8 @@ quoted="('[^']*'|\"$in_double_quotes\")"
 has() { printf '%s\n' "$line" | grep -qaE "$1"; }
 
 is_comment() { case ${line#"$byte_order_mark"} in '' | [#\;]*) ;; *) return 1 ;; esac; }
+# Before version 254, systemd takes such a line for the rest of the comment.
+continues_comment() { [ "$comment_before" != "${comment_before%\\}" ]; }
 is_quoted() { has "${assignment}[\"']"; }
 has_open_quote() { is_quoted && ! has "$assignment$quoted"; }
 is_continued() { has_open_quote || has '(^|[^\\])(\\\\)*\\$'; }
@@ -45,6 +47,8 @@ fault() {
         echo "begins with \`export\`; remove that word"
     elif ! has "$assignment"; then
         echo "is not NAME=value; correct or remove it"
+    elif continues_comment; then
+        echo "follows a comment that ends with a backslash; remove that backslash"
     elif has_open_quote; then
         echo "has a quote that is not closed; close it"
     elif has_trailing_text; then
@@ -76,10 +80,10 @@ refuse() {
 read_next() { read -r next || [ -n "$next" ] && number=$((number + 1)); }
 
 tr -d '\r' < "$file" | {
-    status=0 number=0
+    status=0 number=0 comment=
     while read_next; do
-        line=$next first=$number
-        ! is_comment || continue
+        line=$next first=$number comment_before=$comment comment=
+        ! is_comment || { comment=$line; continue; }
         while is_continued && read_next; do
             case $line in *\\) line=${line%?}$next ;; *) line="$line $next" ;; esac
         done

@@ -67,6 +67,10 @@ class SettingsFileTest {
         assertFalse(result.err().contains("=word"), result.err());
     }
 
+    @Test void lineThatACommentWouldSwallowIsNamed() throws IOException {
+        assertTrue(read("check", "# a \\\nA=1\n", "UTF-8").err().contains("line 2 (A) follows"));
+    }
+
     @Test void utf16IsRefused() throws IOException {
         assertTrue(read("check", "A=1\r\n", "UTF-16").err().contains("line 1 (A) is not UTF-8"));
     }
