@@ -49,7 +49,8 @@ public final class Exchange {
         this.expects = request.headers().lists("Expect", "100-continue");
         this.limits = limits;
         this.onBegin = onBegin;
-        this.keepAlive = reusable && !request.headers().lists("Connection", "close");
+        this.keepAlive = reusable && !connection.in.isHttp10()
+                && !request.headers().lists("Connection", "close");
     }
 
     public Request request() {
@@ -64,7 +65,7 @@ public final class Exchange {
     /// Returns the request's body as a stream, whatever its size.
     public InputStream body() throws IOException {
         if (expects && !begun) {
-            HttpWriter.send(connection.out, Response.of(100, Headers.NONE), Headers.NONE, EMPTY);
+            HttpWriter.send(connection, Response.of(100, Headers.NONE), Headers.NONE, EMPTY);
         }
         expects = false;
         return body;
@@ -93,14 +94,14 @@ public final class Exchange {
 
     /// Starts a response of unknown length, in which each write is sent at once. The response ends
     /// when the handler returns. If the handler throws, the response is cut short, so that the
-    /// client can detect the failure. Closing the stream does nothing.
+    /// client can detect the failure, unless it speaks HTTP/1.0. Closing the stream does nothing.
     public OutputStream stream(int status, Headers headers) throws IOException {
         Headers framed = headers.with("Transfer-Encoding", "chunked");
         begin(Response.of(status, headers), framed, EMPTY);
         if (request.method().equals("HEAD")) {
             return OutputStream.nullOutputStream();
         }
-        chunks = Optional.of(new HttpWriter(connection.out));
+        chunks = Optional.of(new HttpWriter(connection));
         return chunks.get();
     }
 
@@ -144,7 +145,7 @@ public final class Exchange {
         begun = true;
         takenOver = true;
         onBegin.run();
-        HttpWriter.send(connection.out, response, headers, EMPTY);
+        HttpWriter.send(connection, response, headers, EMPTY);
     }
 
     /// Sends an error in Docker's format, if no response was begun. The connection serves no
@@ -192,7 +193,7 @@ public final class Exchange {
         }
         begun = true;
         onBegin.run();
-        HttpWriter.send(connection.out, response, keepAlive ? framed
+        HttpWriter.send(connection, response, keepAlive ? framed
                 : framed.with("Connection", "close"), bytes);
     }
 }

@@ -156,7 +156,7 @@ public final class HttpClient implements Closeable {
                     throw new EOFException("connection closed before an answer came");
                 }
                 Response response = reader.response();
-                if (response.status() >= 200 || response.status() == 101) {
+                if (!response.isInterim()) {
                     connection.setDeadline(0, false);
                     connection.readTimeout(timeouts.readMs());
                     return new ClientResponse(this, connection, response, method);

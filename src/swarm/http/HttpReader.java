@@ -14,7 +14,8 @@ import java.util.Optional;
 /// to the raw connection.
 ///
 /// It is strict wherever two lenient parsers could read different messages (request smuggling):
-/// - Lines end with CRLF. A bare LF or CR is refused.
+/// - Lines end with CRLF. A bare CR is refused. So is a bare LF, except in a request of HTTP/1.0:
+///   such requests are often typed by hand, and no other follows them on the connection.
 /// - Folded headers and a space before the colon are refused.
 /// - Content-Length together with Transfer-Encoding is refused, and so are two different lengths.
 /// - The only accepted coding is chunked.
@@ -33,6 +34,9 @@ public final class HttpReader extends InputStream {
     /// Values for the length of a body that is not stated in the headers.
     static final long CHUNKED = -1;
     static final long UNTIL_CLOSE = -2;
+    static final String HTTP_10 = "HTTP/1.0";
+    static final String HTTP_11 = "HTTP/1.1";
+    private static final String REQUEST_LINE = "request line";
     private static final String CUT_SHORT = "connection closed in the middle of a message";
 
     private final InputStream source;
@@ -42,6 +46,8 @@ public final class HttpReader extends InputStream {
     private int end;
     /// Number of bytes that were ever put into the buffer.
     private long received;
+    /// True once a request of HTTP/1.0 was read, which is the last one of its connection.
+    private boolean http10;
 
     public HttpReader(InputStream source) {
         this.source = source;
@@ -88,32 +94,52 @@ public final class HttpReader extends InputStream {
         return received;
     }
 
+    /// Whether the peer's request is of HTTP/1.0, which has no chunks and no interim responses.
+    boolean isHttp10() {
+        return http10;
+    }
+
     /// Returns the next request, or empty if the peer has closed instead of sending one.
     Optional<Request> request() throws IOException {
         if (!ready()) {
             return Optional.empty();
         }
-        String line = line(HEAD_MAX, 431, "request line");
+        String line = line(HEAD_MAX, 431, REQUEST_LINE);
         if (line.isEmpty()) {
-            line = line(HEAD_MAX, 431, "request line");
+            line = line(HEAD_MAX, 431, REQUEST_LINE);
         }
         int first = line.indexOf(' ');
         int last = line.lastIndexOf(' ');
         if (first < 0 || line.indexOf(' ', first + 1) != last) {
             throw bad("request line is not `METHOD target HTTP/1.1`");
         }
-        checkVersion(line.substring(last + 1));
+        http10 = endsWithHttp10(line);
+        if (!http10) {
+            checkVersion(line.substring(last + 1));
+        }
         String method = line.substring(0, first);
         String target = originForm(line.substring(first + 1, last));
         if (!Headers.isToken(method) || !Request.isTarget(target)) {
             throw bad("request line has a bad method or target");
         }
         Headers headers = headers(HEAD_MAX - line.length());
+        checkForVersion(headers);
+        return Optional.of(new Request(method, target, headers));
+    }
+
+    private static boolean endsWithHttp10(String requestLine) {
+        return requestLine.endsWith(" " + HTTP_10);
+    }
+
+    /// RFC 9112 §3.2, §6.1.
+    private void checkForVersion(Headers headers) throws HttpException {
         int hosts = headers.all("Host").size();
-        if (hosts != 1) {
+        if (hosts > 1 || hosts == 0 && !http10) {
             throw bad("request has " + hosts + " Host headers, expected 1");
         }
-        return Optional.of(new Request(method, target, headers));
+        if (http10 && headers.has("Transfer-Encoding")) {
+            throw bad("HTTP/1.0 has no Transfer-Encoding; send Content-Length");
+        }
     }
 
     Response response() throws IOException {
@@ -187,7 +213,7 @@ public final class HttpReader extends InputStream {
                 throw new EOFException(CUT_SHORT);
             }
             if (c == '\n') {
-                throw bad(what + " ends with a bare LF, expected CRLF");
+                return beforeBareLf(new String(line, 0, length, StandardCharsets.ISO_8859_1), what);
             }
             if (length == max) {
                 throw new HttpException(statusIfLonger, what + " is longer than the limit");
@@ -205,12 +231,20 @@ public final class HttpReader extends InputStream {
         return new String(line, 0, length, StandardCharsets.ISO_8859_1);
     }
 
+    private String beforeBareLf(String line, String what) throws HttpException {
+        boolean beginsHttp10 = what.equals(REQUEST_LINE) && endsWithHttp10(line);
+        if (!http10 && !beginsHttp10) {
+            throw bad(what + " ends with a bare LF, expected CRLF");
+        }
+        return line;
+    }
+
     static HttpException bad(String message) {
         return new HttpException(400, message);
     }
 
     private static void checkVersion(String text) throws HttpException {
-        if (!text.equals("HTTP/1.1")) {
+        if (!text.equals(HTTP_11)) {
             boolean other = text.length() == 8 && text.startsWith("HTTP/");
             throw new HttpException(other ? 505 : 400, "version is not HTTP/1.1");
         }

@@ -12,11 +12,19 @@ import java.util.Arrays;
 /// Source: RFC 9112 §2.1, §7.1.
 final class HttpWriter extends OutputStream {
     private final OutputStream out;
+    /// False for a client of HTTP/1.0, where the end of the connection ends the body.
+    private final boolean chunked;
     /// True once the last chunk was written.
     private boolean ended;
 
     HttpWriter(OutputStream out) {
         this.out = out;
+        this.chunked = true;
+    }
+
+    HttpWriter(HttpConnection to) {
+        this.out = to.out;
+        this.chunked = !to.in.isHttp10();
     }
 
     static void send(OutputStream out, Request request, Headers headers, byte[] body)
@@ -24,9 +32,17 @@ final class HttpWriter extends OutputStream {
         send(out, request.method() + " " + request.target() + " HTTP/1.1", headers, body);
     }
 
-    static void send(OutputStream out, Response response, Headers headers, byte[] body)
+    /// Responds in the version of the client's request, as Docker does. A client of HTTP/1.0 gets
+    /// no interim response (RFC 9110 §15.2), and the caller must send it no chunks.
+    static void send(HttpConnection client, Response response, Headers headers, byte[] body)
             throws IOException {
-        send(out, "HTTP/1.1 " + response.status() + " " + response.reason(), headers, body);
+        String status = " " + response.status() + " " + response.reason();
+        if (!client.in.isHttp10()) {
+            send(client.out, HttpReader.HTTP_11 + status, headers, body);
+        } else if (!response.isInterim()) {
+            send(client.out, HttpReader.HTTP_10 + status, headers.without("Transfer-Encoding"),
+                    body);
+        }
     }
 
     @Override
@@ -39,7 +55,9 @@ final class HttpWriter extends OutputStream {
         if (ended) {
             throw new IOException("body has ended");
         }
-        if (length > 0) {
+        if (!chunked) {
+            out.write(bytes, offset, length);
+        } else if (length > 0) {
             byte[] size = latin(Integer.toHexString(length) + "\r\n");
             byte[] chunk = Arrays.copyOf(size, size.length + length + 2);
             System.arraycopy(bytes, offset, chunk, size.length, length);
@@ -52,8 +70,9 @@ final class HttpWriter extends OutputStream {
     /// Writes the last chunk. `close` does not, so that a body that failed halfway never looks
     /// complete.
     void end(Headers trailers) throws IOException {
-        if (!ended) {
-            ended = true;
+        boolean needsLastChunk = chunked && !ended;
+        ended = true;
+        if (needsLastChunk) {
             send(out, "0", trailers, new byte[0]);
         }
     }

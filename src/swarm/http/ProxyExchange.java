@@ -115,8 +115,8 @@ final class ProxyExchange {
         HttpBody body;
         try {
             response = reader.response();
-            while (response.status() < 200 && response.status() != 101) {
-                HttpWriter.send(client.out, response, response.headers(), EMPTY);
+            while (response.isInterim()) {
+                HttpWriter.send(client, response, response.headers(), EMPTY);
                 response = reader.response();
             }
             body = new HttpBody(reader, response.length(request.method()));
@@ -148,7 +148,7 @@ final class ProxyExchange {
 
     private static void copy(HttpBody body, HttpConnection to) throws IOException {
         if (body.chunked) {
-            HttpWriter chunks = new HttpWriter(to.out);
+            HttpWriter chunks = new HttpWriter(to);
             body.transferTo(chunks);
             chunks.end(body.trailers);
         } else {

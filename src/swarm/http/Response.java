@@ -18,6 +18,11 @@ public record Response(int status, String reason, Headers headers) {
                 : REASONS.substring(at + 4, REASONS.indexOf(',', at)), headers);
     }
 
+    /// True if another response to the same request follows. An upgrade is final.
+    boolean isInterim() {
+        return status < 200 && status != 101;
+    }
+
     /// True if the response has no body, whatever its headers are (RFC 9112 §6.3).
     boolean bodiless() {
         return status < 200 || status == 204 || status == 304;

@@ -64,6 +64,18 @@ final class HttpSocketTest {
     }
 
     @Test
+    void clientOfHttp10GetsNoChunksAndTheEndOfTheConnection() throws IOException {
+        routes.allowed.countDown();
+        for (String request : List.of("GET /pieces HTTP/1.0\r\nConnection: keep-alive\r\n\r\n",
+                "GET /pieces HTTP/1.0\r\n\n", "GET /pieces HTTP/1.0\nHost: x\n\n")) {
+            try (HttpFixture.RawClient client = fixture.connect("s")) {
+                assertEquals("HTTP/1.0 200 OK\r\nContent-Type: text/plain\r\n"
+                        + "Connection: close\r\n\r\nfirstsecond", client.send(request).hearAll());
+            }
+        }
+    }
+
+    @Test
     void headHasLengthButNoBody() throws IOException {
         String answer = tell("HEAD /target HTTP/1.1\r\n" + HOST + "Connection: close\r\n\r\n");
         assertTrue(answer.contains("Content-Length: 7\r\n"), answer);

@@ -101,6 +101,15 @@ final class ReverseProxyExchangeTest {
     }
 
     @Test
+    void clientOfHttp10GetsNeitherInterimResponsesNorChunks() throws Exception {
+        engine(answer("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n"
+                + "Transfer-Encoding: chunked\r\n\r\n2\r\nab\r\n1\r\nc\r\n0\r\n\r\n"));
+        assertEquals("HTTP/1.0 200 OK\r\nConnection: close\r\n\r\nabc",
+                tell("GET /logs HTTP/1.0\r\n\r\n"));
+        assertEquals("GET /logs HTTP/1.1\r\nHost: localhost\r\n\r\n", requests());
+    }
+
+    @Test
     void endToEndHeadersAreForwardedAndHopByHopHeadersAreNot() throws Exception {
         engine(answer("HTTP/1.1 200 Fine\r\nApi-Version: 1.47\r\nKeep-Alive: 5\r\nA: 1\r\nA: 2\r\n"
                 + "Content-Length: 2\r\n\r\nok"));

@@ -126,7 +126,9 @@ final class HttpReaderTest {
             assertEquals(400, e.status(), head);
         }
         refused(505, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-        refused(505, "GET / HTTP/1.0\r\n\r\n");
+        refused(505, "GET / HTTP/0.9\r\n\r\n");
+        refused(400, "POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n");
+        refused(400, get("A: b HTTP/1.0\n"));
     }
 
     @Test
