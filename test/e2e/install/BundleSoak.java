@@ -59,7 +59,8 @@ class BundleSoak {
                 ! command -v java docker
                 export SWARM_ENGINE=process
                 mkdir 'my programs' && mv swarm 'my programs' && cd 'my programs'
-                swarm/bin/swarm init --advertise-addr 127.0.0.1
+                swarm/bin/swarm init --advertise-addr 127.0.0.1 > /formed
+                grep '^ *swarm/bin/swarm join ' /formed
                 swarm/bin/swarm service create --name web x sleep 1d
                 pidof sleep
                 : 'without systemd it installs its Java too, and names the command'

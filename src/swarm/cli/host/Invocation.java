@@ -28,8 +28,17 @@ public record Invocation(String name, File executable, String arguments) {
             return ofClassPath(System.getProperty("java.class.path", ""));
         }
         String name = script.split(" ")[0];
-        return new Invocation(name, new File(System.getProperty("swarm.launcher", name)),
-                script.substring(name.length()));
+        String launcher = System.getProperty("swarm.launcher", "");
+        return launcher.isEmpty()
+                ? new Invocation(name, new File(name), script.substring(name.length()))
+                : ofLauncher(name, launcher, System.getenv().getOrDefault("PATH", ""));
+    }
+
+    /// The user types the launcher's file if its name finds another program on the path or none,
+    /// as with an unpacked bundle.
+    static Invocation ofLauncher(String name, String file, String path) {
+        Invocation byName = new Invocation(name, new File(file), "");
+        return byName.isOn(path) ? byName : new Invocation(Hints.quoted(file), new File(file), "");
     }
 
     /// With `java -jar` the class path is the jar, even if an old `java` has started a newer one.

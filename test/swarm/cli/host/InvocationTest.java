@@ -21,6 +21,16 @@ class InvocationTest {
         assertEquals("swarm", program("build/classes", Map.of()));
     }
 
+    @Test void launcherIsNamedByItsFileUnlessThePathFindsIt() {
+        String bin = System.getProperty("java.home") + "/bin";
+        assertEquals("java",
+                Invocation.ofLauncher("java", bin + "/java", bin).forRoot(Map.of()).program());
+        Invocation unpacked = Invocation.ofLauncher("java", "my bundle/java", bin);
+        assertEquals("'my bundle/java'", unpacked.forRoot(Map.of()).program());
+        assertEquals("`sudo 'my bundle/java' join`, `'my bundle/java' status`",
+                unpacked.forUser(true).spell("`swarm join`, `swarm status`"));
+    }
+
     @Test void wholePathIsPrintedOnlyIfSudoLacksIt() {
         String bin = System.getProperty("java.home") + "/bin";
         assertEquals("sudo java -jar s.jar",
