@@ -62,5 +62,5 @@ done
 if [ -z "$mount" ]; then
     rm -f $record
 elif ! was_mounted "$mount" || ! is_same_state; then
-    printf '%s\n' "$mount" "$(identity)" > $record && sync $record
+    printf '%s\n' "$mount" "$(identity)" > $record && sync -d $record
 fi || true

@@ -130,7 +130,8 @@ stage() {
     mkdir -p "${2%/*}"
     cp -RPp "$1" "$2.new"
     # A package that is only being built need not survive a loss of power.
-    [ -n "$DESTDIR" ] || find "$2.new" -type f -exec sync {} +
+    # Without -d, the sync of uutils ignores the files and waits for all disks and shares.
+    [ -n "$DESTDIR" ] || find "$2.new" -type f -exec sync -d {} +
 }
 
 unstage() { rm -rf "$2.new"; }

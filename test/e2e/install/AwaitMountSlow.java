@@ -49,6 +49,12 @@ class AwaitMountSlow {
                 """));
     }
 
+    /// Without `-d`, the `sync` of uutils waits for all disks, whichever files it is given.
+    @Test void scriptsSyncOnlyTheirOwnFiles() throws IOException {
+        assertEquals("", CommandResult.run("grep", "-rnP", "^[^#]*\\bsync\\b(?! -d )",
+                InstallSlow.ROOT + "/src/install").out());
+    }
+
     @Test void sameDirectoryNeedsNoMount() throws IOException {
         assertEquals("starts starts", boots("""
                 export SWARM_DATA_DIR=/var/lib/disk/swarm; mkdir $SWARM_DATA_DIR
