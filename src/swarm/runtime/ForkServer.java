@@ -48,6 +48,8 @@ final class ForkServer {
         // Callers parse the output, so it must not be translated.
         builder.environment().put("LC_ALL", "C");
         shell = builder.start();
+        // Stays in the buffer until the first command is sent.
+        shell.getOutputStream().write(OomScore.RESET.getBytes(ENCODING));
     }
 
     /// Runs a program. The result is empty if the shell had ended, and so has not started it.

@@ -10,6 +10,7 @@ import e2e.TestEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import run.TestPaths;
 
@@ -50,6 +51,23 @@ class CommandLineSlow {
                     swarm daemon --stop >/dev/null
                     grep -v '^Picked up' errors | cut -d ';' -f 1
                     """.formatted(Lab.freePort())));
+        }
+    }
+
+    /// Nothing at its start shows that it will meet such text, and a supervisor knows its process.
+    @Test
+    void daemonWithoutALocaleUsesPathsOutsideAscii() throws IOException {
+        try (Lab lab = Lab.ofProcesses().start(List.of("env", "LC_ALL=xx_XX.UTF-8")).init()) {
+            assertEquals("geheim\n", run(lab, """
+                    export LC_ALL=C.UTF-8
+                    mkdir Bücher
+                    echo geheim | swarm secret create key - >/dev/null
+                    swarm service create -q --mode replicated-job --restart-condition none \\
+                        --workdir $PWD/Bücher --secret source=key,target=/ö x \\
+                        sh -c 'cat $SWARM_FILES/ö >out' >/dev/null
+                    cat Bücher/out
+                    """));
+            assertEquals("" + lab.pid(), Files.readString(lab.state().resolve("lock")).strip());
         }
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
+import e2e.TestEngine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,14 +22,18 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A daemon with a heap of 24 MB and a small state, whose clients ask for more than that.
+/// A daemon with a small heap, whose clients ask for more than that.
 class SmallHeapSlow {
-    private static final List<String> SMALL = List.of("sh", "-c",
-            "set -- $(echo \"$@\" | sed s/-Xmx256m/-Xmx24m/); exec \"$@\"", "sh");
+    private static final List<String> SMALL = heap(24);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final int IDLE = 4_000;
 
     private final List<AutoCloseable> open = new ArrayList<>();
+
+    static List<String> heap(int megabytes) {
+        return List.of("sh", "-c", "set -- $(echo \"$@\" | sed s/-Xmx256m/-Xmx" + megabytes
+                + "m/); exec \"$@\"", "sh");
+    }
 
     @AfterEach
     void closeAll() throws Exception {
@@ -84,6 +89,18 @@ class SmallHeapSlow {
                 return !accepted.isEmpty() && accepted.getLast().getInputStream().available() == 1;
             }
         });
+    }
+
+    /// A file stands in for the kernel's, which root may not lower in every container.
+    @Test
+    void daemonProtectsItselfFromTheKernelsKiller() throws IOException {
+        TestEngine.need("root".equals(System.getProperty("user.name")), "mounting needs root");
+        try (Lab lab = Lab.ofProcesses()) {
+            Path score = Files.writeString(lab.dir().resolve("score"), "0\n");
+            lab.start(List.of("unshare", "--mount", "sh", "-c",
+                    "mount --bind $0 /proc/$$/oom_score_adj && exec \"$@\"", score.toString()));
+            assertEquals("-500", Files.readString(score));
+        }
     }
 
     @Test

@@ -206,7 +206,7 @@ final class DaemonLauncher {
         daemon.environment().remove(SystemdUnit.NOTIFY_SOCKET);
         // The caller's unit, such as cloud-init, will not start the daemon at the next boot.
         daemon.environment().remove(SystemdUnit.INVOCATION_ID);
-        // Without a locale the daemon could not name the file of a secret outside ASCII.
+        // Without a locale the daemon would start a second time (`Utf8Locale`).
         if (Charset.forName(System.getProperty("native.encoding"), StandardCharsets.UTF_8)
                 .equals(StandardCharsets.US_ASCII)) {
             daemon.environment().put("LC_ALL", "C.UTF-8");

@@ -5,13 +5,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import swarm.core.model.Problem;
+import swarm.runtime.OomScore;
 import swarm.runtime.Subprocess;
 
 /// Keeps our [RoutingRules] in the kernel. A thread follows `ip monitor`, and repairs them as soon
 /// as another program has changed any rule.
 final class PolicyRouting implements AutoCloseable {
     /// The shell ends the monitor when its input closes, also if the daemon is killed.
-    private static final String MONITOR = "\"$0\" -4 monitor rule & exec >&-; read _; kill $!";
+    private static final String MONITOR =
+            OomScore.RESET + "\"$0\" -4 monitor rule & exec >&-; read _; kill $!";
     /// Stands for any client in a look-up of a route. (RFC 5737)
     private static final String CLIENT = "203.0.113.1";
 

@@ -27,6 +27,7 @@ import swarm.node.membership.NodeContext;
 import swarm.runtime.Deadline;
 import swarm.runtime.EventLog;
 import swarm.runtime.Journal;
+import swarm.runtime.OomScore;
 import swarm.runtime.Subprocess;
 import swarm.runtime.Time;
 
@@ -59,6 +60,8 @@ public final class Daemon {
 
     /// Runs the daemon until it stops, and exits with its status.
     public static void main(String[] args) {
+        Utf8Locale.ensure();
+        OomScore.protect(OomScore.OWN);
         // Virtual threads are not time-sliced. On one carrier a handshake would delay them all.
         if (Runtime.getRuntime().availableProcessors() == 1) {
             System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "4");

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import swarm.core.model.ContainerSpec;
+import swarm.runtime.OomScore;
 
 /// The shell script that runs one task as a child process. It records what a restarted daemon could
 /// not find out otherwise: the id of the process, and how it ended.
@@ -84,7 +85,7 @@ final class TaskScript {
         environment.forEach((name, value) ->
                 command.append(quoted(name + "=" + value)).append(' '));
         command(spec).forEach(word -> command.append(quoted(word)).append(' '));
-        return "d=" + quoted(directory) + "\n" + CLAIM
+        return OomScore.RESET + "d=" + quoted(directory) + "\n" + CLAIM
                 + "    cd " + quoted(directoryOf(spec)) + " || exit 126\n"
                 + "    exec env -i " + command.toString().strip() + "\n" + WAIT;
     }
