@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import swarm.core.raft.RaftOutput;
 import swarm.core.raft.RecoveredState;
 import swarm.core.raft.SnapshotMeta;
@@ -77,8 +78,9 @@ final class RealDisk {
 
     byte[] snapshot(SnapshotMeta meta) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        Io.call(() -> new Snapshots(disk, seal).read(meta)).orElseThrow().parts()
-                .forEach(all::writeBytes);
+        Snapshots.Loaded loaded = Io.call(() -> new Snapshots(disk, seal).read(meta)).orElseThrow();
+        Stream.generate(() -> Io.call(loaded::next)).takeWhile(Optional::isPresent)
+                .forEach(part -> all.writeBytes(part.orElseThrow()));
         return all.toByteArray();
     }
 }

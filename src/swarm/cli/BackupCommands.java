@@ -1,5 +1,7 @@
 package swarm.cli;
 
+import java.io.BufferedInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
@@ -29,10 +31,16 @@ final class BackupCommands {
                 : "the unlock key") + ".\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Returns the id of this node. The seal has verified that the file is complete.
+    /// Returns the id of this node.
     static String restore(CommandContext context, String file) throws CommandException {
-        byte[] state = SealedFiles.open(context.environment, file, "restore the swarm", "a backup");
-        if (Export.parse(state).isPresent()) {
+        return SealedFiles.read(context.environment, file, "restore the swarm", "a backup",
+                content -> restore(context, file, new BufferedInputStream(content)));
+    }
+
+    /// The upload ends only when the seal has verified that the file is complete.
+    private static String restore(CommandContext context, String file, BufferedInputStream state)
+            throws IOException, CommandException {
+        if (Export.isNext(state)) {
             throw CommandException.of("cannot restore the swarm: " + file + " is an export; start "
                     + "a swarm, and use `swarm import`");
         }

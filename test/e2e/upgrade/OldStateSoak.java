@@ -12,6 +12,7 @@ import static e2e.upgrade.OldStateSlow.assertRestored;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,8 +65,9 @@ class OldStateSoak {
 
     @Test
     void streamOfTheSeventhReleaseIsRestoredWithAWarning() throws IOException {
-        byte[] whole = Backup.read(ROLES, Files.readAllBytes(GOLDEN.resolve(ROLES + ".backup")),
-                List.of(ROLES_PASSPHRASE)).content();
+        byte[] file = Files.readAllBytes(GOLDEN.resolve(ROLES + ".backup"));
+        byte[] whole = Backup.read(ROLES, file, List.of(ROLES_PASSPHRASE))
+                .content(new ByteArrayInputStream(file)).readAllBytes();
         try (Lab lab = Lab.ofProcesses().start("--engine", "none")) {
             Path cut = Files.write(lab.dir().resolve("cut"),
                     new String(whole, StandardCharsets.UTF_8).lines().limit(3).toList());

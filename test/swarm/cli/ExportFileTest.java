@@ -31,6 +31,8 @@ class ExportFileTest {
         assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains(DATA));
         Backup.Opened opened = Backup.read("f", Files.readAllBytes(file), List.of("x", "word"));
         assertEquals("word", opened.passphrase());
-        assertTrue(new String(opened.content(), StandardCharsets.UTF_8).contains(DATA));
+        byte[] content =
+                opened.content(new ByteArrayInputStream(Files.readAllBytes(file))).readAllBytes();
+        assertTrue(new String(content, StandardCharsets.UTF_8).contains(DATA));
     }
 }

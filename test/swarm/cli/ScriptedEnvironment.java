@@ -227,8 +227,9 @@ final class ScriptedEnvironment implements Environment {
     }
 
     @Override
-    public Answer upload(String target, byte[] body) throws CommandException {
-        return ask("POST", target, new Json.Str(new String(body, StandardCharsets.UTF_8)),
+    public Answer upload(String target, InputStream body) throws IOException, CommandException {
+        return ask("POST", target,
+                new Json.Str(new String(body.readAllBytes(), StandardCharsets.UTF_8)),
                 Headers.NONE);
     }
 

@@ -1,5 +1,9 @@
 package swarm.cli.command;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +67,15 @@ public final class CommandContext {
 
     /// Sends a POST request with bytes that are not JSON.
     public Json upload(String path, byte[] body) throws CommandException {
+        try {
+            return upload(path, new ByteArrayInputStream(body));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    /// The same for bytes that need not be in memory as a whole.
+    public Json upload(String path, InputStream body) throws IOException, CommandException {
         return Json.parseOrNull(checked(environment.upload(version + path, body)).bytes());
     }
 

@@ -30,7 +30,9 @@ public interface Environment extends Api {
     }
 
     /// Sends a POST request with bytes that are not JSON.
-    Answer upload(String target, byte[] body) throws CommandException;
+    ///
+    /// @throws IOException if `body` fails; the daemon then gets no end of it
+    Answer upload(String target, InputStream body) throws IOException, CommandException;
 
     /// Writes to standard output, or to standard error.
     void write(boolean error, byte[] bytes);

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.util.Arrays;
 import java.util.List;
 import swarm.io.disk.Backup;
 
@@ -49,10 +50,21 @@ public final class SealedFiles {
         return passphrase;
     }
 
+    /// Uses the content of a sealed file. The stream fails where the file is damaged.
+    public interface Reader<T> {
+        T read(InputStream content) throws IOException, CommandException;
+    }
+
     /// Returns the content of a sealed file. On standard input the passphrase may precede it.
     /// `purpose` and `expected` are for errors.
     public static byte[] open(Environment environment, String file, String purpose, String expected)
             throws CommandException {
+        return read(environment, file, purpose, expected, InputStream::readAllBytes);
+    }
+
+    /// The same for content that need not be in memory as a whole.
+    public static <T> T read(Environment environment, String file, String purpose, String expected,
+            Reader<T> reader) throws CommandException {
         boolean piped = List.of(Environment.STANDARD, "/dev/stdin").contains(file);
         String place = piped ? "standard input" : file;
         try (InputStream in = environment.open(piped ? Environment.STANDARD : file)) {
@@ -61,8 +73,7 @@ public final class SealedFiles {
             if (start < 0 || start > 0 && !piped) {
                 throw new IOException(place + " is not " + expected);
             }
-            byte[] sealed = new SequenceInputStream(new ByteArrayInputStream(head, start,
-                    head.length - start), in).readAllBytes();
+            byte[] sealed = Arrays.copyOfRange(head, start, head.length);
             byte[] given = start > 0 ? Passphrase.line(new ByteArrayInputStream(head, 0, start))
                     : piped ? environment.readHiddenFromTerminal(PROMPT)
                     : environment.readHidden(PROMPT);
@@ -73,7 +84,8 @@ public final class SealedFiles {
                         + "weakened passphrase, in which its characters outside ASCII count as "
                         + "equal. Make a new backup, and delete this one.\n");
             }
-            return opened.content();
+            return reader.read(
+                    opened.content(new SequenceInputStream(new ByteArrayInputStream(sealed), in)));
         } catch (IOException refused) {
             throw CommandException.of(purpose, refused);
         }

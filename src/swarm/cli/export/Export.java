@@ -1,8 +1,11 @@
 package swarm.cli.export;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +81,15 @@ public final class Export {
     /// Returns the content of a sealed file if it is an export.
     public static Optional<Json.Obj> parse(byte[] content) {
         return Optional.of(Json.parseOrNull(content).asObj()).filter(json -> json.num(FORMAT) > 0);
+    }
+
+    /// Returns whether the stream continues with an export, and consumes nothing.
+    public static boolean isNext(BufferedInputStream content) throws IOException {
+        byte[] beginning = ("{\"" + FORMAT + "\":").getBytes(StandardCharsets.UTF_8);
+        content.mark(beginning.length);
+        boolean found = Arrays.equals(content.readNBytes(beginning.length), beginning);
+        content.reset();
+        return found;
     }
 
     public static String hostname(Json.Obj node) {

@@ -74,24 +74,32 @@ public final class HostEnvironment implements Environment {
             throws CommandException {
         byte[] bytes = body == Json.NULL ? new byte[0]
                 : body.text().getBytes(StandardCharsets.UTF_8);
-        return send(method, target, bytes, bytes.length == 0 ? headers
-                : headers.with("Content-Type", "application/json"));
+        return send(new Request(method, target, bytes.length == 0 ? headers
+                : headers.with("Content-Type", "application/json")), bytes, Optional.empty());
     }
 
     @Override
-    public Answer upload(String target, byte[] body) throws CommandException {
-        return send("POST", target, body,
-                Headers.of("Content-Type", "application/octet-stream"));
+    public Answer upload(String target, InputStream body) throws IOException, CommandException {
+        Upload parts = new Upload(body);
+        try {
+            return send(new Request("POST", target,
+                    Headers.of("Content-Type", "application/octet-stream")), new byte[0],
+                    Optional.of(parts));
+        } finally {
+            parts.throwFailure();
+        }
     }
 
-    private Answer send(String method, String target, byte[] bytes, Headers all)
+    /// The body is `parts` if they are present, and otherwise `bytes`.
+    private Answer send(Request request, byte[] bytes, Optional<Upload> parts)
             throws CommandException {
         try (Wait _ = showsProgress ? Wait.SILENT
                 : waitFor("the daemon's answer; it may need the swarm's leader or the engine")) {
             if (http.isEmpty()) {
                 http = Optional.of(new HttpClient(endpoint(), Timeouts.NONE, 1));
             }
-            ClientResponse call = http.get().send(new Request(method, target, all), bytes);
+            ClientResponse call = parts.isPresent() ? http.get().send(request, parts.get())
+                    : http.get().send(request, bytes);
             String stale = call.response().headers().value("Swarm-Stale");
             String wrong = call.response().headers().value("Swarm-Warning");
             return new Answer(call.status(), call,

@@ -68,7 +68,8 @@ public sealed interface Route {
             List<String> defaultAddrPool, @Unsigned long subnetSize)
             implements MembershipCommand { }
 
-    /// Create a swarm on this node from the state in a backup.
+    /// Create a swarm on this node from the state in a backup, which is empty until the request's
+    /// body is read.
     record Restore(Init init, View backup) implements MembershipCommand {
         /// Returns what to check if the backup's format cannot show a cut; otherwise "".
         public String warning() {

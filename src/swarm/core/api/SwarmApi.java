@@ -14,10 +14,8 @@ import swarm.core.model.Ids;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
-import swarm.core.store.Snapshot;
 import swarm.core.store.View;
 import swarm.json.Json;
-import swarm.json.JsonException;
 
 /// Serves `/swarm`: the swarm's settings, its join tokens, and the requests that change the node's
 /// own membership. Those are decoded and checked here, and executed by the node.
@@ -70,20 +68,14 @@ final class SwarmApi {
         return new Route.Membership(join);
     }
 
-    /// The body is the content of a backup, and the addresses are in the query. All settings are
-    /// those of the backup.
+    /// The addresses are in the query, and all settings are those of the backup. That is the body,
+    /// which is left to a [BackupReader].
     private static Route restore(ApiRequest request) throws ApiException {
         Route.Init init = new Route.Init(request.value("listenAddr"),
                 request.value("advertiseAddr"), request.value("dataPathAddr"), 0, true,
                 Optional.empty(), false, Optional.empty(), List.of(), 0);
-        try {
-            View backup = Snapshot.read(List.of(request.body()));
-            SwarmValidation.check(init);
-            refuseIf(backup.cluster().isEmpty(), 400, "the backup has no swarm");
-            return new Route.Membership(new Route.Restore(init, backup));
-        } catch (JsonException unreadable) {
-            throw new ApiException(400, "cannot read the backup: " + unreadable.getMessage());
-        }
+        SwarmValidation.check(init);
+        return new Route.Membership(new Route.Restore(init, View.empty()));
     }
 
     private static Route update(ApiRequest request) throws ApiException {

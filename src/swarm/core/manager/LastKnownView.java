@@ -22,8 +22,10 @@ import swarm.core.store.View;
 public final class LastKnownView {
     /// The bytes of entries to apply at a time: some milliseconds of work.
     private static final int STEP_BYTES = 128 << 10;
+    private static final View NO_START = View.empty();
 
-    private final View start;
+    /// The view of the snapshot. NO_START after the first commit, which frees its memory.
+    private View start;
     /// The view so far, and the entries that it still lacks. Built on demand, in steps.
     private View known;
     private final Deque<Entry> rest = new ArrayDeque<>();
@@ -40,8 +42,13 @@ public final class LastKnownView {
         this.known = start;
     }
 
-    void onStep() {
+    void onStep(View committed) {
         stepBytes = 0;
+        if (committed != start) {
+            start = NO_START;
+            known = start;
+            rest.clear();
+        }
     }
 
     /// Returns the committed view if a leader or a commit is known; otherwise the view of the log.

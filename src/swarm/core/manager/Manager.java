@@ -9,7 +9,6 @@ import java.util.random.RandomGenerator;
 import swarm.core.api.ApiResponse;
 import swarm.core.decisions.Decisions;
 import swarm.core.dispatcher.Dispatcher;
-import swarm.core.model.ClusterSpec;
 import swarm.core.model.NodeId;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.Entry;
@@ -46,8 +45,12 @@ public final class Manager {
     /// Bounds the work for one look at the log, and that of the client's thread which decodes it.
     private static final int INSPECTED_BYTES_MAX = 64 << 10;
 
-    /// The ids of this manager: its node and its raft member.
-    public record Self(NodeId node, MemberId member) { }
+    /// The ids of this manager, its node and its raft member, and the memory that it may use.
+    public record Self(NodeId node, MemberId member, long heapBytes) {
+        public Self(NodeId node, MemberId member) {
+            this(node, member, Long.MAX_VALUE);
+        }
+    }
 
     private final Self self;
     private final Raft raft;
@@ -56,6 +59,7 @@ public final class Manager {
     private final Releases releases;
     private final ClientRequests clients;
     private final LoggedTimeouts logged;
+    private final SnapshotSchedule snapshots;
     /// The timeouts that raft was given last; empty before the first step.
     private Optional<RaftInput.SetTimeouts> given = Optional.empty();
     private final ApplyQueue applyQueue = new ApplyQueue();
@@ -67,9 +71,6 @@ public final class Manager {
     private MemberNames names;
     /// Present while raft leads and has committed an entry in its own term.
     private Optional<Leadership> leading = Optional.empty();
-    /// The last index of the newest snapshot, whether it is finished, in progress or failed. The
-    /// next snapshot is taken a whole interval later.
-    private long snapshotIndex;
     /// Collects the outputs of the current step.
     private List<ManagerOutput> outputs = new ArrayList<>();
 
@@ -85,7 +86,7 @@ public final class Manager {
         this.random = random;
         this.committed = snapshot;
         this.names = MemberNames.recovered(snapshot, recoveredState.tail());
-        this.snapshotIndex = recoveredState.snapshot().index();
+        this.snapshots = new SnapshotSchedule(self.heapBytes(), recoveredState.snapshot().index());
     }
 
     /// Processes one input. `now` is in monotonic milliseconds, `wallClock` is the time of day.
@@ -93,7 +94,7 @@ public final class Manager {
         outputs = new ArrayList<>();
         Moment moment = new Moment(now, wallClock, random, 0,
                 raftId -> quorum.reachability(new MemberId(raftId), now));
-        quorum.onStep(now);
+        quorum.onStep(committed, now);
         applyQueue.begin(input instanceof ManagerInput.Tick || isLeading());
         updateTimeouts(moment);
         switch (input) {
@@ -124,7 +125,7 @@ public final class Manager {
                 leading.ifPresent(leadership -> leadership.onAgentDisconnected(gone));
         }
         clients.afterStep(committed, moment);
-        takeSnapshot();
+        snapshots.step(committed, raft).ifPresent(this::output);
         return outputs;
     }
 
@@ -301,7 +302,7 @@ public final class Manager {
             applyQueue.clear();
             committed = view;
             names = names.with(view);
-            snapshotIndex = view.index();
+            snapshots.onSnapshot(view.index());
         });
         toRaft(moment, new RaftInput.SnapshotInstalled(in.meta(), in.view().isPresent()));
         if (in.view().isPresent()) {
@@ -342,6 +343,7 @@ public final class Manager {
         Invariant.check(entry.index() == committed.index() + 1,
                 "entries are committed in order, without a gap: index {} after {}",
                 entry.index(), committed.index());
+        snapshots.onApplied(entry);
         if (entry.kind() != Entry.Kind.COMMAND) {
             committed = Store.skip(committed, entry.index());
             leading.ifPresent(Leadership::onMembersChanged);
@@ -364,15 +366,6 @@ public final class Manager {
     private void reportRefusal(long index, Outcome outcome) {
         if (outcome instanceof Outcome.Refused refused) {
             happened(new ManagerEvent.Refused(index, refused.reason() + " " + refused.what()));
-        }
-    }
-
-    private void takeSnapshot() {
-        ClusterSpec.Raft wanted = committed.settings().raft();
-        if (committed.index() - snapshotIndex >= Math.max(1, wanted.snapshotInterval())) {
-            snapshotIndex = committed.index();
-            output(new ManagerOutput.TakeSnapshot(raft.snapshotMetaAt(snapshotIndex),
-                    committed, wanted.logEntriesForSlowFollowers()));
         }
     }
 

@@ -116,8 +116,8 @@ final class QuorumMonitor {
 
     /// Starts a step. If the step is late, the process was suspended or blocked on its disk. That
     /// gap does not count as silence of the other managers.
-    void onStep(long now) {
-        lastKnown.onStep();
+    void onStep(View committed, long now) {
+        lastKnown.onStep(committed);
         long due = Math.max(raft.deadline(), wokeAt);
         if (SUSPENSION.between(due, now)) {
             long late = now - due;

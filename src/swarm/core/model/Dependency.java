@@ -52,6 +52,11 @@ public record Dependency(@JsonName("ID") String id, Version version, Instant cre
                 new Spec(spec.name(), labels, spec.data(), spec.templating()), kind, superseded);
     }
 
+    public Dependency withData(byte[] data) {
+        return new Dependency(id, version, createdAt, updatedAt,
+                new Spec(spec.name(), spec.labels(), data, spec.templating()), kind, superseded);
+    }
+
     public Dependency withSuperseded(boolean superseded) {
         return new Dependency(id, version, createdAt, updatedAt, spec, kind, superseded);
     }

@@ -4,7 +4,9 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import swarm.core.model.Dependency;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
 import swarm.json.JsonException;
@@ -83,49 +85,78 @@ public final class Snapshot {
     ///
     /// @throws JsonException if a line was not made by [#write], or the end is missing
     public static View read(List<byte[]> pieces) throws JsonException {
-        View view = View.empty();
-        List<RequestResults.RequestResult> answers = new ArrayList<>();
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        long linesRead = 0;
-        long linesWritten = 0;
+        Reader reader = new Reader(file -> file);
         for (byte[] piece : pieces) {
+            reader.add(piece);
+        }
+        return reader.finish();
+    }
+
+    /// Does the work of [#read] piece by piece, so that the caller need not keep the pieces.
+    public static final class Reader {
+        private final UnaryOperator<Dependency> intern;
+        private final List<RequestResults.RequestResult> answers = new ArrayList<>();
+        /// The beginning of a line whose end has not arrived.
+        private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+        /// The objects of the lines so far.
+        private View view = View.empty();
+        /// The number of lines so far.
+        private long linesRead;
+        /// The number of all lines; 0 while the snapshot has not stated it.
+        private long linesWritten;
+
+        /// `intern` may replace a secret or config by an equal one that shares its memory.
+        public Reader(UnaryOperator<Dependency> intern) {
+            this.intern = intern;
+        }
+
+        public void add(byte[] piece) throws JsonException {
             int begin = 0;
             for (int at = 0; at < piece.length; at++) {
                 if (piece[at] == '\n') {
                     line.write(piece, begin, at - begin);
-                    Part part = FirstRelease.read(Line.class, line.toByteArray()).part();
-                    view = add(part, view, answers);
+                    add(FirstRelease.read(Line.class, line.toByteArray()).part());
                     linesRead++;
-                    if (part instanceof Part.Size size) {
-                        linesWritten = size.lines();
-                    }
                     line.reset();
                     begin = at + 1;
                 }
             }
             line.write(piece, begin, piece.length - begin);
         }
-        if (line.size() > 0 || linesRead < linesWritten) {
-            throw JsonException.refused("its end is missing");
-        }
-        return view.withAnswers(RequestResults.of(answers));
-    }
 
-    /// Returns the view with a line's content. An outcome is added to `answers` instead.
-    private static View add(Part part, View view, List<RequestResults.RequestResult> answers)
-            throws JsonException {
-        return switch (part) {
-            case Part.Head head -> view.after(head.index(), (int) head.format());
-            case Part.Size _ -> view;
-            case Part.Stored stored -> view.with(SharedParts.of(stored.object(), view));
-            case Part.BriefTask(Task brief) -> view.with(SharedParts.of(
-                    SharedParts.whole(brief, view).orElseThrow(() -> JsonException.refused(
-                            "task " + brief.id() + " comes without its service")), view));
-            case Part.Answered answered -> {
-                answers.add(answered.answer());
-                yield view;
+        private void add(Part part) throws JsonException {
+            switch (part) {
+                case Part.Head head -> view = view.after(head.index(), (int) head.format());
+                case Part.Size size -> linesWritten = size.lines();
+                case Part.Stored(Dependency file) -> store(intern.apply(file));
+                case Part.Stored stored -> store(stored.object());
+                case Part.BriefTask(Task brief) -> store(
+                        SharedParts.whole(brief, view).orElseThrow(() -> JsonException.refused(
+                                "task " + brief.id() + " comes without its service")));
+                case Part.Answered answered -> answers.add(answered.answer());
             }
-        };
+        }
+
+        private void store(StoredObject object) {
+            view = view.with(SharedParts.of(object, view));
+        }
+
+        /// Returns the number of bytes after the last whole line.
+        public int openLineBytes() {
+            return line.size();
+        }
+
+        /// Returns [Totals#fileBytes] of the lines so far.
+        public long fileBytes() {
+            return view.totals().fileBytes();
+        }
+
+        public View finish() throws JsonException {
+            if (line.size() > 0 || linesRead < linesWritten) {
+                throw JsonException.refused("its end is missing");
+            }
+            return view.withAnswers(RequestResults.of(answers));
+        }
     }
 
     private static byte[] line(Part part) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import swarm.core.model.Dependency;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
@@ -61,8 +62,11 @@ record Tables(List<SharedMap<String, StoredObject>> objects, List<IndexTree> tre
     }
 
     private static Totals add(Totals totals, Optional<StoredObject> object, int times) {
-        return object.isPresent() && object.get() instanceof Service service
-                ? totals.plus(Totals.of(service.spec(), service.endpoint().ports().size()), times)
-                : totals;
+        return object.isEmpty() ? totals : switch (object.get()) {
+            case Service service ->
+                totals.plus(Totals.of(service.spec(), service.endpoint().ports().size()), times);
+            case Dependency file -> totals.plus(Totals.of(file), times);
+            case StoredObject _ -> totals;
+        };
     }
 }

@@ -1,6 +1,5 @@
 package swarm.io.disk;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -30,8 +29,36 @@ public final class Backup {
 
     private Backup() { }
 
-    /// The content of a backup, and the passphrase that opened it.
-    public record Opened(byte[] content, String passphrase) { }
+    /// The key of a backup, and the passphrase that gave it.
+    public static final class Opened {
+        private final String place;
+        private final Seal.FileKey key;
+        private final String passphrase;
+
+        private Opened(String place, Seal.FileKey key, String passphrase) {
+            this.place = place;
+            this.key = key;
+            this.passphrase = passphrase;
+        }
+
+        public String passphrase() {
+            return passphrase;
+        }
+
+        /// Returns the content of the file, which `file` has from its beginning. The stream fails
+        /// with a one-sentence message where the file is damaged, and ends only if it is whole.
+        public InputStream content(InputStream file) throws IOException {
+            file.readNBytes(FileHeader.BYTES);
+            SealedRecords records = new SealedRecords(place, key, file);
+            return new PartStream(() -> {
+                try {
+                    return records.next().orElse(new byte[0]);
+                } catch (CorruptLogException damaged) {
+                    throw new IOException(damaged.damage, damaged);
+                }
+            });
+        }
+    }
 
     /// Writes the sealed content. If the content breaks off, the output lacks its last record.
     public static void write(OutputStream out, String passphrase, RandomGenerator random,
@@ -63,20 +90,18 @@ public final class Backup {
                 .indexOf(new String(about, 0, Long.BYTES + 1, StandardCharsets.ISO_8859_1));
     }
 
-    /// Opens the file at `place`, which has these bytes, with the first passphrase that fits.
+    /// Opens the file at `place`, which begins with `head`, with the first passphrase that fits.
     ///
-    /// @throws IOException with a one-sentence message if no passphrase fits or the file is
+    /// @throws IOException with a one-sentence message if no passphrase fits or the header is
     /// damaged or of another version
-    public static Opened read(String place, byte[] file, List<String> passphrases)
+    public static Opened read(String place, byte[] head, List<String> passphrases)
             throws IOException {
         try {
-            FileHeader header = FileHeader.decode(FileHeader.Kind.BACKUP, place, file);
+            FileHeader header = FileHeader.decode(FileHeader.Kind.BACKUP, place, head);
             for (String passphrase : passphrases) {
                 Optional<Seal.FileKey> key = seal(passphrase, header.salt()).key(header);
                 if (key.isPresent()) {
-                    ByteArrayOutputStream content = new ByteArrayOutputStream(file.length);
-                    Snapshots.records(place, key.get(), file).forEach(content::writeBytes);
-                    return new Opened(content.toByteArray(), passphrase);
+                    return new Opened(place, key.get(), passphrase);
                 }
             }
             throw new IOException("this is not the passphrase or unlock key of " + place);

@@ -59,15 +59,20 @@ record RecordHeader(long tag, int number, int batch, int sealedBytes, int crc) {
     /// Decodes the header at `offset`. Returns empty if it is damaged or the record
     /// would end after `bytes`.
     static Optional<RecordHeader> at(byte[] bytes, int offset) {
+        return decode(bytes, offset)
+                .filter(header -> header.sealedBytes <= bytes.length - offset - HEADER_BYTES);
+    }
+
+    /// The same for a header whose record has not been read yet.
+    static Optional<RecordHeader> decode(byte[] bytes, int offset) {
         if (offset + HEADER_BYTES > bytes.length) {
             return Optional.empty();
         }
         ByteBuffer in = ByteBuffer.wrap(bytes, offset, HEADER_BYTES);
         RecordHeader header =
                 new RecordHeader(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getInt());
-        boolean fits = header.sealedBytes >= Seal.TAG_BYTES
-                && header.sealedBytes <= bytes.length - offset - HEADER_BYTES;
-        return in.getInt() == 0 && fits && in.getInt() == crc(bytes, offset, HEADER_CRC_AT)
+        boolean possible = header.sealedBytes >= Seal.TAG_BYTES && header.bytes() > 0;
+        return in.getInt() == 0 && possible && in.getInt() == crc(bytes, offset, HEADER_CRC_AT)
                 ? Optional.of(header) : Optional.empty();
     }
 

@@ -1,14 +1,15 @@
 package swarm.io.disk;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import swarm.core.raft.SnapshotMeta;
+import swarm.runtime.IoSupplier;
 
 /// The snapshots of one log. A file with a snapshot's name is always complete.
 ///
@@ -33,13 +34,41 @@ public final class Snapshots {
     private static final String PREFIX = "snapshot-";
     private static final String ASIDE = ".tmp";
     private static final int NAME_DIGITS = 16;
+    private static final int BLOCK_BYTES = 256 << 10;
 
     private final Disk disk;
     /// Replaced by `renew`.
     private Seal seal;
 
-    /// A snapshot that was read from the disk.
-    public record Loaded(SnapshotMeta meta, List<byte[]> parts) { }
+    /// A snapshot whose first record was read from the disk. Its parts can be read once, as long as
+    /// no newer snapshot and no renewal has replaced the file.
+    public record Loaded(SnapshotMeta meta, IoSupplier<Optional<byte[]>> parts) {
+        /// Returns the next part; empty after the last one.
+        ///
+        /// @throws CorruptLogException if the snapshot is damaged
+        public Optional<byte[]> next() throws IOException {
+            return parts.get();
+        }
+    }
+
+    /// Reads a file in blocks, and keeps it open only for each.
+    private final class Blocks {
+        private final String name;
+        /// The offset of the next block.
+        private long offset;
+
+        Blocks(String name) {
+            this.name = name;
+        }
+
+        byte[] next() throws IOException {
+            try (Disk.DiskFile file = disk.open(name)) {
+                byte[] block = file.read(offset, BLOCK_BYTES);
+                offset += block.length;
+                return block;
+            }
+        }
+    }
 
     public Snapshots(Disk disk, Seal seal) {
         this.disk = disk;
@@ -49,7 +78,7 @@ public final class Snapshots {
     /// Returns the newest snapshot, or an empty one if there is none. Call it only at the start,
     /// because it deletes unfinished snapshots.
     ///
-    /// @throws CorruptLogException if the snapshot is damaged
+    /// @throws CorruptLogException if the snapshot's beginning is damaged
     public Loaded newest() throws IOException {
         for (String name : disk.list()) {
             if (name.startsWith(PREFIX) && name.endsWith(ASIDE)) {
@@ -57,7 +86,8 @@ public final class Snapshots {
             }
         }
         List<String> names = names();
-        return names.isEmpty() ? new Loaded(SnapshotMeta.NONE, List.of()) : read(names.getLast());
+        return names.isEmpty() ? new Loaded(SnapshotMeta.NONE, Optional::empty)
+                : read(names.getLast());
     }
 
     /// Returns the snapshot with this index and term, if it exists.
@@ -109,47 +139,19 @@ public final class Snapshots {
         return PREFIX + HexFormat.of().toHexDigits(index);
     }
 
-    /// Reads a snapshot. It is complete if its records are numbered without a gap
-    /// and the last one is END.
     private Loaded read(String name) throws IOException {
         String place = disk.pathOf(name);
-        byte[] bytes = disk.read(name);
-        Seal.FileKey key = seal.open(FileHeader.Kind.SNAPSHOT, place, bytes);
+        InputStream file = new PartStream(new Blocks(name)::next);
+        Seal.FileKey key =
+                seal.open(FileHeader.Kind.SNAPSHOT, place, file.readNBytes(FileHeader.BYTES));
         if (!name(key.header().number()).equals(name)) {
             throw new CorruptLogException(place, "it was written as the snapshot of entry "
                     + key.header().number());
         }
-        List<byte[]> records = records(place, key, bytes);
-        ByteBuffer first = ByteBuffer.wrap(records.getFirst());
+        SealedRecords records = new SealedRecords(place, key, file);
+        ByteBuffer first = ByteBuffer.wrap(records.next().orElseThrow());
         SnapshotMeta meta = new SnapshotMeta(first.getLong(), first.getLong(),
                 Arrays.copyOfRange(first.array(), first.position(), first.limit()));
-        return new Loaded(meta, records.subList(1, records.size()));
-    }
-
-    /// Returns the contents of the records before the last one, without their types.
-    static List<byte[]> records(String place, Seal.FileKey key, byte[] bytes)
-            throws CorruptLogException {
-        List<byte[]> records = new ArrayList<>();
-        byte last = 0;
-        for (int at = FileHeader.BYTES; at < bytes.length; ) {
-            byte[] record = record(place, key, bytes, at, records.size());
-            last = record[0];
-            records.add(Arrays.copyOfRange(record, 1, record.length));
-            at += RecordHeader.bytesOf(record.length);
-        }
-        if (last != END) {
-            throw new CorruptLogException(place, "its end is missing");
-        }
-        return records.subList(0, records.size() - 1);
-    }
-
-    private static byte[] record(String place, Seal.FileKey key, byte[] bytes, int at, int number)
-            throws CorruptLogException {
-        return RecordHeader.at(bytes, at)
-                .filter(found -> found.number() == number && found.intact(bytes, at))
-                .flatMap(found -> found.plain(key, bytes, at))
-                .orElseThrow(() ->
-                new CorruptLogException(place, at, "record " + number + " of the snapshot is"
-                        + " damaged or missing"));
+        return new Loaded(meta, records::next);
     }
 }

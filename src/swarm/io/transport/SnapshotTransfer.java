@@ -1,14 +1,13 @@
 package swarm.io.transport;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import swarm.core.manager.ManagerInput;
 import swarm.core.manager.ManagerOutput;
+import swarm.core.model.StoredObject;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.Message;
 import swarm.core.raft.RaftOutput;
@@ -22,15 +21,19 @@ import swarm.json.JsonException;
 /// view, sends the pieces of a snapshot to a follower that needs entries which the log no longer
 /// has, and assembles and installs another member's snapshot. (Raft §7)
 ///
+/// Invariants: the bytes of a snapshot are never in memory as a whole.
+///
 /// Threads: one thread does all of this, in order.
 public final class SnapshotTransfer {
     private final Snapshots snapshots;
     private final Consumer<ManagerInput> manager;
     private final BiConsumer<MemberId, Message> send;
-    /// The snapshot whose pieces are being sent; empty after its last piece, or a newer snapshot.
-    private Optional<Snapshots.Loaded> sending = Optional.empty();
-    /// The pieces received from another member.
-    private final List<byte[]> arrived = new ArrayList<>();
+    /// The snapshots that are being sent, by follower, until the last piece or a newer snapshot.
+    private final TreeMap<MemberId, SnapshotPieces> sending = new TreeMap<>();
+    /// Has read the pieces received from another member.
+    private Snapshot.Reader arrived = reader();
+    /// Why these pieces are not a snapshot; empty if they may be one.
+    private Optional<JsonException> unreadable = Optional.empty();
     /// The number of bytes received. Raft sends the next piece from there.
     private long arrivedBytes;
 
@@ -44,71 +47,98 @@ public final class SnapshotTransfer {
 
     /// Returns the view in a snapshot.
     ///
-    /// @throws IOException if the snapshot has another format
+    /// @throws IOException if the snapshot is damaged or has another format
     public static View view(Snapshots.Loaded loaded) throws IOException {
+        Snapshot.Reader reader = reader();
         try {
-            return Snapshot.read(loaded.parts());
+            for (Optional<byte[]> part = loaded.next(); part.isPresent(); part = loaded.next()) {
+                reader.add(part.get());
+            }
+            return reader.finish();
         } catch (JsonException e) {
-            throw new IOException("the snapshot at index " + loaded.meta().index() + ": "
-                    + e.getMessage(), e);
+            throw failure(loaded.meta(), e);
         }
+    }
+
+    private static Snapshot.Reader reader() {
+        return new Snapshot.Reader(FileContents::intern);
+    }
+
+    private static IOException failure(SnapshotMeta meta, JsonException cause) {
+        return new IOException("the snapshot at index " + meta.index() + ": " + cause.getMessage(),
+                cause);
     }
 
     /// Makes a view a durable snapshot.
     public void save(ManagerOutput.TakeSnapshot cut) throws IOException {
-        sending = Optional.empty();
-        snapshots.write(cut.meta(), Snapshot.lines(cut.view()));
+        write(cut.meta(), cut.view());
         manager.accept(cut.taken());
+    }
+
+    private void write(SnapshotMeta meta, View view) throws IOException {
+        sending.clear();
+        view.dependencies(StoredObject.Kind.SECRET).forEach(FileContents::intern);
+        view.dependencies(StoredObject.Kind.CONFIG).forEach(FileContents::intern);
+        snapshots.write(meta, Snapshot.lines(view));
     }
 
     /// Sends one piece. Does nothing if a newer snapshot has replaced this one: raft asks again.
     public void sendPiece(RaftOutput.SendSnapshotChunk wanted) throws IOException {
         SnapshotMeta meta = wanted.header().meta();
-        if (sending.filter(loaded -> loaded.meta().index() == meta.index()).isEmpty()) {
-            sending = snapshots.read(meta);
+        long from = wanted.header().offset();
+        Optional<SnapshotPieces> pieces = Optional.ofNullable(sending.remove(wanted.to()))
+                .filter(begun -> begun.has(meta, from));
+        if (pieces.isEmpty()) {
+            pieces = snapshots.read(meta).map(SnapshotPieces::new);
         }
-        if (sending.isPresent()) {
-            ByteArrayOutputStream piece = new ByteArrayOutputStream();
-            long from = wanted.header().offset();
-            long at = 0;
-            for (byte[] part : sending.get().parts()) {
-                int begin = Math.clamp(from - at, 0, part.length);
-                int end = Math.clamp(from + wanted.bytesMax() - at, 0, part.length);
-                piece.write(part, begin, end - begin);
-                at += part.length;
+        if (pieces.isPresent()) {
+            SnapshotPieces.Piece piece = pieces.get().cut(from, wanted.bytesMax());
+            send.accept(wanted.to(), wanted.header().withData(piece.bytes(), piece.last()));
+            if (!piece.last()) {
+                sending.put(wanted.to(), pieces.get());
             }
-            boolean last = from + piece.size() >= at;
-            send.accept(wanted.to(), wanted.header().withData(piece.toByteArray(), last));
-            sending = last ? Optional.empty() : sending;
         }
     }
 
     /// Stores one piece. The piece at offset 0 starts a new snapshot.
     public void storePiece(RaftOutput.StoreSnapshotChunk piece) {
         if (piece.offset() == 0) {
-            arrived.clear();
-            arrivedBytes = 0;
+            forgetArrived();
         }
-        if (piece.offset() == arrivedBytes) {
-            arrived.add(piece.bytes());
+        if (piece.offset() == arrivedBytes && unreadable.isEmpty()) {
             arrivedBytes += piece.bytes().length;
+            try {
+                arrived.add(piece.bytes());
+            } catch (JsonException e) {
+                unreadable = Optional.of(e);
+            }
         }
+    }
+
+    private void forgetArrived() {
+        arrived = reader();
+        unreadable = Optional.empty();
+        arrivedBytes = 0;
     }
 
     /// Installs the received snapshot, and reports to the manager whether it was valid.
     public void install(SnapshotMeta meta) throws IOException {
-        Snapshots.Loaded whole = new Snapshots.Loaded(meta, List.copyOf(arrived));
-        arrived.clear();
         Optional<View> installed = Optional.empty();
         try {
-            View view = view(whole);
+            if (unreadable.isPresent()) {
+                throw unreadable.get();
+            }
+            View view = arrived.finish();
             if (view.index() != meta.index()) {
                 throw new IOException("the snapshot at index " + meta.index() + " did not arrive "
                         + "whole");
             }
-            snapshots.write(meta, whole.parts());
+            write(meta, view);
             installed = Optional.of(view);
+        } catch (JsonException e) {
+            throw failure(meta, e);
         } finally {
+            forgetArrived();
             manager.accept(new ManagerInput.Installed(meta, installed));
         }
     }

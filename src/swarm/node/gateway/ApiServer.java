@@ -2,6 +2,7 @@ package swarm.node.gateway;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,10 +14,13 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import swarm.core.api.ApiException;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ApiRouter;
+import swarm.core.api.BackupReader;
 import swarm.core.api.EventFilter;
+import swarm.core.api.FileLimit;
 import swarm.core.api.Lookup;
 import swarm.core.api.Messages;
 import swarm.core.api.QuorumStatus;
@@ -32,6 +36,7 @@ import swarm.http.Headers;
 import swarm.http.HttpException;
 import swarm.http.Request;
 import swarm.io.transport.BodyParts;
+import swarm.io.transport.FileContents;
 import swarm.json.Json;
 import swarm.node.Lifecycle;
 import swarm.node.SwarmNode;
@@ -40,6 +45,7 @@ import swarm.node.logs.LogSubscriber;
 import swarm.node.manager.EventBuffer;
 import swarm.node.manager.LocalManager;
 import swarm.node.membership.NodeState;
+import swarm.runtime.ProcessLimits;
 import swarm.runtime.Time;
 
 /// Docker's API on the daemon's socket. Requests about the swarm are answered by the manager, all
@@ -50,14 +56,15 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
     /// The maximum size of a request body. Docker's only limit is the memory; a config may have
     /// 1,000 KiB, in base 64 and JSON.
     private static final int BODY_BYTES_MAX = 4 << 20;
-    /// The size of the parts in which a backup is sent.
+    /// The size of the parts in which a backup is sent and read.
     private static final int BUFFER_BYTES = 64 << 10;
 
     @Override public void handle(Exchange exchange) throws IOException {
         ApiRequest head = head(exchange.request());
-        if (ApiRouter.handles(head)) {
-            serve(exchange, head.with(exchange.body(
-                    ApiRouter.restores(head) ? Integer.MAX_VALUE : BODY_BYTES_MAX)));
+        if (ApiRouter.restores(head)) {
+            serve(exchange, head);
+        } else if (ApiRouter.handles(head)) {
+            serve(exchange, head.with(exchange.body(BODY_BYTES_MAX)));
         } else if (ApiRouter.attachesContainer(head) && lifecycle.member().isPresent()) {
             respond(exchange, new AttachedContainers(lifecycle, gateway)
                     .answer(head.with(exchange.body(BODY_BYTES_MAX)), exchange.request()));
@@ -114,8 +121,8 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
                 respond(exchange, member.isEmpty() ? notInSwarm()
                         : revised.warned(member.get().router().answer(request, asked)));
             }
-            case Route.Membership(Route.Restore restore) -> respond(exchange,
-                    lifecycle.perform(restore), warnings(restore, request.flag("verified")));
+            case Route.Membership(Route.Restore restore) ->
+                restore(exchange, restore.init(), request.flag("verified"));
             case Route.Membership(var command) -> respond(exchange, lifecycle.perform(command));
             case Route.Backup _ -> backup(exchange);
             case Route.Logs logs -> logs(exchange, logs.target());
@@ -123,6 +130,35 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
             case Route.Local local -> local(exchange, request, local.kind());
             case Route.PassThrough _ ->
                 respond(exchange, gateway.ask(exchange.request(), request.body()));
+        }
+    }
+
+    /// A member of a swarm refuses before it reads the body, which may be as large as its state.
+    private void restore(Exchange exchange, Route.Init init, boolean verified) throws IOException {
+        Optional<String> refusal = lifecycle.member().map(_ -> Messages.ALREADY_IN_A_SWARM)
+                .or(() -> lifecycle.suspended().map(ApiServer::whyNoRestore));
+        if (refusal.isPresent() && !lifecycle.isChanging()) {
+            throw new HttpException(503, refusal.get());
+        }
+        Route.Restore wanted = new Route.Restore(init, readBackup(exchange.body()));
+        respond(exchange, lifecycle.perform(wanted), warnings(wanted, verified));
+    }
+
+    private static String whyNoRestore(Lifecycle.Suspended node) {
+        return node.state().equals("locked") ? Messages.ALREADY_IN_A_SWARM : node.reason();
+    }
+
+    private static View readBackup(InputStream body) throws IOException {
+        BackupReader backup =
+                new BackupReader(new FileLimit(ProcessLimits.heapBytes()), FileContents::intern);
+        try {
+            for (byte[] piece = body.readNBytes(BUFFER_BYTES); piece.length > 0;
+                    piece = body.readNBytes(BUFFER_BYTES)) {
+                backup.add(piece);
+            }
+            return backup.finish();
+        } catch (ApiException refused) {
+            throw new HttpException(refused.answer().status(), refused.answer().message());
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import swarm.ca.NodeSubject;
 import swarm.core.api.ApiResponse;
+import swarm.core.api.FileLimit;
 import swarm.core.api.NodeUpdate;
 import swarm.core.api.Query;
 import swarm.core.api.QuorumStatus;
@@ -54,6 +55,7 @@ import swarm.node.membership.RpcDecision;
 import swarm.runtime.EventLog;
 import swarm.runtime.Mailbox;
 import swarm.runtime.NodeTimeouts;
+import swarm.runtime.ProcessLimits;
 import swarm.runtime.Time;
 
 /// The manager that runs on this node: the state machine and its log on their own thread, the links
@@ -66,6 +68,8 @@ public final class LocalManager implements AutoCloseable {
     /// as long as its thread runs.
     private static final long MUTE_MS = 20_000;
     private static final long POLL_MS = 5;
+    /// How long a write waits while the log grows faster than snapshots shorten it.
+    private static final long SNAPSHOT_WAIT_MS = 1_000;
     /// How long a rejected certificate counts: several of an agent's dials.
     private static final long REJECTED_MS = 10_000;
     /// Bounds what strangers can make this manager remember.
@@ -103,10 +107,12 @@ public final class LocalManager implements AutoCloseable {
         MemberId member = new MemberId(state.raftId());
         Snapshots snapshots = new Snapshots(host.dir().log(), host.seal());
         Snapshots.Loaded newest = snapshots.newest();
+        View snapshot = SnapshotTransfer.view(newest);
         Wal.Opened opened = Wal.open(host.dir().log(), host.seal(), Wal.SEGMENT_BYTES,
                 newest.meta());
-        Manager manager = new Manager(new Manager.Self(state.node(), member),
-                opened.recovered(), SnapshotTransfer.view(newest), host.random(), Time.now());
+        Manager manager = new Manager(
+                new Manager.Self(state.node(), member, ProcessLimits.heapBytes()),
+                opened.recovered(), snapshot, host.random(), Time.now());
         Mailbox<ManagerInput> mailbox = new Mailbox<>();
         raft = new RaftLinks(new RaftLinks.Self(member, state.cluster(), state.advertised(),
                 host.random().nextLong()), credentials::dialer, node.addresses::of, input -> {
@@ -334,8 +340,11 @@ public final class LocalManager implements AutoCloseable {
     /// Performs a write; returns `Answer`, `NotLeader` or `NoLeader`. The last room of the log is
     /// kept for removals, which may free the disk, and for the tasks.
     ManagerOutput.Reply write(String requestId, WriteOperation operation, long deadline) {
+        WriteOperation bounded = new FileLimit(ProcessLimits.heapBytes()).guard(operation);
         WriteOperation allowed = shortage().map(LocalManager::diskFull)
-                .map(operation::onlyIfItRemoves).orElse(operation);
+                .map(bounded::onlyIfItRemoves).orElse(bounded);
+        Time.poll(Math.min(deadline, Time.now() + SNAPSHOT_WAIT_MS), POLL_MS,
+                () -> !loop.hasSnapshotWaiting());
         long begunNs = System.nanoTime();
         ManagerOutput.Reply reply = ask(token ->
                 new ManagerInput.Write(token, requestId, allowed, deadline), deadline,

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import swarm.core.api.SwarmEvent;
 import swarm.core.manager.Manager;
 import swarm.core.manager.ManagerInput;
@@ -58,6 +59,9 @@ final class ManagerLoop implements AutoCloseable {
     /// Runs the work with snapshots, so that the manager does not wait for it.
     private final ExecutorService inBackground =
             Executors.newSingleThreadExecutor(Thread.ofPlatform().name("snapshots").factory());
+    /// The snapshot that is due and not begun yet. A newer one replaces it.
+    private final AtomicReference<Optional<ManagerOutput.TakeSnapshot>> waitingSnapshot =
+            new AtomicReference<>(Optional.empty());
     /// The index of the log's last entry when the manager started.
     private final long startIndex;
     private final EventBuffer events;
@@ -121,6 +125,10 @@ final class ManagerLoop implements AutoCloseable {
         return roundSince < Time.now() - status.timeouts().leaderMs();
     }
 
+    boolean hasSnapshotWaiting() {
+        return waitingSnapshot.get().isPresent();
+    }
+
     long elections() {
         return elections;
     }
@@ -159,10 +167,19 @@ final class ManagerLoop implements AutoCloseable {
             case ManagerOutput.SendToAgent sendToAgent ->
                 context.agents().send(sendToAgent.agent(), sendToAgent.message());
             case ManagerOutput.Applied applied -> events.add(SwarmEvent.of(applied.applied()));
-            case ManagerOutput.TakeSnapshot cut ->
-                inBackground(() -> context.snapshots().save(cut));
+            case ManagerOutput.TakeSnapshot cut -> {
+                waitingSnapshot.set(Optional.of(cut));
+                inBackground(this::saveWaitingSnapshot);
+            }
             case ManagerOutput.Event event -> context.log().event(event.event().line());
             case ManagerOutput.FromRaft raft -> perform(raft.output());
+        }
+    }
+
+    private void saveWaitingSnapshot() throws IOException {
+        Optional<ManagerOutput.TakeSnapshot> cut = waitingSnapshot.getAndSet(Optional.empty());
+        if (cut.isPresent()) {
+            context.snapshots().save(cut.get());
         }
     }
 

@@ -76,9 +76,10 @@ public record ForceNewCluster(SecureRandom random, Instant now, int segmentBytes
             Preparation preparation) throws IOException {
         Snapshots snapshots = new Snapshots(log, seal);
         Snapshots.Loaded old = snapshots.newest();
+        View snapshot = SnapshotTransfer.view(old);
         Wal.Opened opened = Wal.open(log, seal, segmentBytes, old.meta());
         RecoveredState recoveredState = opened.recovered();
-        View before = LastKnownView.replayed(SnapshotTransfer.view(old), recoveredState.tail());
+        View before = LastKnownView.replayed(snapshot, recoveredState.tail());
         long term = recoveredState.hardState().term() + 1;
         try (Wal wal = opened.wal()) {
             // Without room for the log, nothing may be changed.
@@ -98,7 +99,7 @@ public record ForceNewCluster(SecureRandom random, Instant now, int segmentBytes
         preparation.prepare(after, RpcDecision.managers(before).stream().map(ManagerAddress::addr)
                 .filter(addr -> !addr.equals(self.member().addr())).toList());
         snapshots.write(new SnapshotMeta(after.index(), term, alone.encode()),
-                Snapshot.write(after));
+                Snapshot.lines(after));
         return after;
     }
 

@@ -302,6 +302,18 @@ final class ManagerTest {
                 && cut.meta().index() == cut.view().index()));
     }
 
+    @Test void logThatOutgrowsItsShareOfTheHeapIsCutBeforeTheInterval() {
+        SingleManager small = new SingleManager(10_000, 100_000);
+        for (int i = 0; i < 30; i++) {
+            small.write(10 + i, "q" + i, create("web" + i, 0));
+        }
+        List<ManagerOutput.TakeSnapshot> cuts = small.visible.stream()
+                .filter(ManagerOutput.TakeSnapshot.class::isInstance)
+                .map(ManagerOutput.TakeSnapshot.class::cast).toList();
+        assertTrue(cuts.size() > 1 && cuts.size() < 15, "" + cuts.size());
+        assertTrue(cuts.stream().allMatch(cut -> cut.kept() < 15));
+    }
+
     @Test void replicasAreScaledWithoutTouchingTheOthers() {
         singleManager.write(1, "r1", create("web", 3));
         List<Task> before = singleManager.manager.committed().tasks();

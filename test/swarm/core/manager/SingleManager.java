@@ -54,9 +54,13 @@ public final class SingleManager {
     private boolean unsynced;
 
     SingleManager(long snapshotInterval) {
+        this(snapshotInterval, Long.MAX_VALUE);
+    }
+
+    SingleManager(long snapshotInterval, long heapBytes) {
         log.addAll(RecoveredState.firstServer(MEMBER).entries());
         log.add(new Entry(2, 1, Entry.Kind.COMMAND, firstCommand(snapshotInterval).toBytes()));
-        manager = new Manager(new Manager.Self(NODE, MEMBER),
+        manager = new Manager(new Manager.Self(NODE, MEMBER, heapBytes),
                 new RecoveredState(hardState, SnapshotMeta.NONE, log), View.empty(), new Random(5),
                 now);
         run(5_000);

@@ -149,7 +149,7 @@ class AutoLockTest {
 
     private static Wal.Opened opened(SimDisk disk, Seal seal) throws IOException {
         Snapshots.Loaded snapshot = new Snapshots(disk, seal).newest();
-        assertArrayEquals(NODE, snapshot.parts().getFirst());
+        assertArrayEquals(NODE, snapshot.next().orElseThrow());
         return Wal.open(disk, seal, SEGMENT_BYTES, snapshot.meta());
     }
 

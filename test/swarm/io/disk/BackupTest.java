@@ -34,13 +34,17 @@ class BackupTest {
     }
 
     private static String refusal(byte[] file, String passphrase) {
-        return assertThrows(IOException.class, () -> Backup.read("f", file, List.of(passphrase)))
-                .getMessage();
+        return assertThrows(IOException.class, () -> content(file, passphrase)).getMessage();
+    }
+
+    private static byte[] content(byte[] file, String... passphrases) throws IOException {
+        return Backup.read("f", file, List.of(passphrases)).content(new ByteArrayInputStream(file))
+                .readAllBytes();
     }
 
     @Test void contentIsReadBackWithThePassphraseAlone() throws IOException {
         byte[] file = written();
-        assertArrayEquals(CONTENT, Backup.read("f", file, List.of("other", "päss")).content());
+        assertArrayEquals(CONTENT, content(file, "other", "päss"));
         assertEquals("this is not the passphrase or unlock key of f", refusal(file, "pass"));
     }
 

@@ -47,8 +47,16 @@ class SnapshotsTest {
 
     private byte[] read(SimDisk disk, long index) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        new Snapshots(disk, seal).read(meta(index)).orElseThrow().parts().forEach(all::writeBytes);
+        partsOf(new Snapshots(disk, seal).read(meta(index)).orElseThrow()).forEach(all::writeBytes);
         return all.toByteArray();
+    }
+
+    private static List<byte[]> partsOf(Snapshots.Loaded loaded) throws IOException {
+        List<byte[]> parts = new ArrayList<>();
+        for (Optional<byte[]> part = loaded.next(); part.isPresent(); part = loaded.next()) {
+            parts.add(part.get());
+        }
+        return parts;
     }
 
     @Test void contentIsReadBackInPartsOfAnySize() throws IOException {
@@ -59,7 +67,7 @@ class SnapshotsTest {
             Snapshots.Loaded newest = new Snapshots(disk, seal).newest();
             assertArrayEquals(meta(9).configuration(), newest.meta().configuration());
             assertEquals(3, newest.meta().term());
-            assertEquals((length + PART_BYTES - 1) / PART_BYTES, newest.parts().size());
+            assertEquals((length + PART_BYTES - 1) / PART_BYTES, partsOf(newest).size());
             assertArrayEquals(content(9, length), read(disk, 9));
         }
     }
@@ -67,7 +75,7 @@ class SnapshotsTest {
     @Test void withoutASnapshotNothingIsLoaded() throws IOException {
         Snapshots snapshots = new Snapshots(new SimDisk(1), seal);
         assertEquals(SnapshotMeta.NONE, snapshots.newest().meta());
-        assertEquals(List.of(), snapshots.newest().parts());
+        assertEquals(List.of(), partsOf(snapshots.newest()));
         assertTrue(snapshots.read(meta(4)).isEmpty());
     }
 
@@ -126,7 +134,7 @@ class SnapshotsTest {
         for (int at = 0; at < good.length; at++) {
             disk.put(name, good);
             disk.flip(name, at, 0x10);
-            assertThrows(CorruptLogException.class, () -> new Snapshots(disk, seal).newest());
+            assertThrows(CorruptLogException.class, () -> read(disk, 9));
         }
     }
 
@@ -137,10 +145,10 @@ class SnapshotsTest {
         byte[] good = disk.contents(name);
         for (int length = 0; length < good.length; length++) {
             disk.put(name, Arrays.copyOf(good, length));
-            assertThrows(CorruptLogException.class, () -> new Snapshots(disk, seal).newest());
+            assertThrows(CorruptLogException.class, () -> read(disk, 9));
         }
         disk.put(name, Arrays.copyOf(good, good.length + 64));
-        assertThrows(CorruptLogException.class, () -> new Snapshots(disk, seal).newest());
+        assertThrows(CorruptLogException.class, () -> read(disk, 9));
     }
 
     /// A part is missing in the middle, and every remaining record is valid by itself.
@@ -155,7 +163,7 @@ class SnapshotsTest {
         System.arraycopy(good, first + 2 * part, holed, first + part,
                 good.length - first - 2 * part);
         disk.put(name, holed);
-        assertThrows(CorruptLogException.class, () -> new Snapshots(disk, seal).newest());
+        assertThrows(CorruptLogException.class, () -> read(disk, 9));
     }
 
     @Test void snapshotUnderAnotherKeyIsNamedAsSuch() throws IOException {

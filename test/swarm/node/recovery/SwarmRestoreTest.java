@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +26,6 @@ import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.raft.SnapshotMeta;
 import swarm.core.store.Command;
-import swarm.core.store.Snapshot;
 import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
@@ -210,13 +207,11 @@ class SwarmRestoreTest {
     }
 
     @Test void dataPathOfTheRequestComesFirst() throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        Snapshot.write(withFormerNode(founded(), Node.Role.MANAGER, "127.0.0.1"))
-                .forEach(body::writeBytes);
         Route route = MemoryApi.route("POST",
-                "/swarm/restore?listenAddr=0.0.0.0:2377&dataPathAddr=192.0.2.8", "",
-                body.toString(StandardCharsets.UTF_8));
-        Route.Restore wanted = (Route.Restore) ((Route.Membership) route).command();
+                "/swarm/restore?listenAddr=0.0.0.0:2377&dataPathAddr=192.0.2.8", "", "");
+        Route.Restore head = (Route.Restore) ((Route.Membership) route).command();
+        Route.Restore wanted = new Route.Restore(head.init(),
+                withFormerNode(founded(), Node.Role.MANAGER, "127.0.0.1"));
         assertEquals("192.0.2.8",
                 restore(wanted, NOW, new SimDisk(5), new SimDisk(6), () -> { }).dataPathAddr());
     }
