@@ -1,11 +1,11 @@
 package swarm.core.store;
 
 import java.io.ByteArrayOutputStream;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import swarm.core.model.Dependency;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Task;
@@ -52,9 +52,9 @@ public final class Snapshot {
 
     private record Line(Part part) { }
 
-    /// Returns the lines of a view, in order. Each line is made when the stream reaches it, so a
-    /// reader that does not keep them needs little memory.
-    public static Stream<byte[]> lines(View view) {
+    /// Returns the lines of a view, in order. Each line is made when it is read, so a reader that
+    /// does not keep them needs little memory.
+    public static List<byte[]> write(View view) {
         List<Part> parts = new ArrayList<>();
         parts.add(new Part.Head(view.index(), Math.max(view.release(), SIZE_SINCE)));
         view.cluster().ifPresent(cluster -> parts.add(new Part.Stored(cluster)));
@@ -68,17 +68,20 @@ public final class Snapshot {
         view.tasks().forEach(task -> parts.add(new Part.Stored(task)));
         view.answers().all().forEach(result -> parts.add(new Part.Answered(result)));
         parts.add(1, new Part.Size(parts.size() + 1));
-        return parts.stream().map(part -> line(shortened(part, view)));
+        return new AbstractList<>() {
+            @Override public byte[] get(int index) {
+                return line(shortened(parts.get(index), view));
+            }
+
+            @Override public int size() {
+                return parts.size();
+            }
+        };
     }
 
     private static Part shortened(Part part, View view) {
         return part instanceof Part.Stored(Task task)
                 ? SharedParts.brief(task, view).<Part>map(Part.BriefTask::new).orElse(part) : part;
-    }
-
-    /// Returns all lines of a view.
-    public static List<byte[]> write(View view) {
-        return lines(view).toList();
     }
 
     /// Restores a view from its lines. The pieces may be cut anywhere.

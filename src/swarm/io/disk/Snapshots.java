@@ -100,17 +100,12 @@ public final class Snapshots {
 
     /// Makes a snapshot durable, then visible, and deletes older ones.
     public void write(SnapshotMeta meta, List<byte[]> parts) throws IOException {
-        write(meta, parts.stream());
-    }
-
-    /// The same for parts that are made while they are written.
-    public void write(SnapshotMeta meta, Stream<byte[]> parts) throws IOException {
         Seal.FileKey key = seal.begin(FileHeader.Kind.SNAPSHOT, 0, meta.index());
         String aside = name(meta.index()) + "." + Long.toHexString(key.header().tag()) + ASIDE;
         byte[] first = ByteBuffer.allocate(17 + meta.configuration().length).put(META)
                 .putLong(meta.index()).putLong(meta.term()).put(meta.configuration()).array();
         RecordWriter.replace(disk, aside, name(meta.index()), key, Stream.concat(Stream.of(first),
-                Stream.concat(parts.map(Snapshots::part), Stream.of(LAST))).iterator());
+                Stream.concat(parts.stream().map(Snapshots::part), Stream.of(LAST))).iterator());
         List<String> names = names();
         for (String old : names.subList(0, names.size() - 1)) {
             disk.delete(old);

@@ -79,7 +79,7 @@ public final class SnapshotTransfer {
         sending.clear();
         view.dependencies(StoredObject.Kind.SECRET).forEach(FileContents::intern);
         view.dependencies(StoredObject.Kind.CONFIG).forEach(FileContents::intern);
-        snapshots.write(meta, Snapshot.lines(view));
+        snapshots.write(meta, Snapshot.write(view));
     }
 
     /// Sends one piece. Does nothing if a newer snapshot has replaced this one: raft asks again.

@@ -310,7 +310,7 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
         }
         OutputStream out = new BufferedOutputStream(exchange.stream(200,
                 common().with("Content-Type", "application/octet-stream")), BUFFER_BYTES);
-        for (byte[] line : (Iterable<byte[]>) Snapshot.lines(state)::iterator) {
+        for (byte[] line : Snapshot.write(state)) {
             out.write(line);
         }
         out.flush();

@@ -99,7 +99,7 @@ public record ForceNewCluster(SecureRandom random, Instant now, int segmentBytes
         preparation.prepare(after, RpcDecision.managers(before).stream().map(ManagerAddress::addr)
                 .filter(addr -> !addr.equals(self.member().addr())).toList());
         snapshots.write(new SnapshotMeta(after.index(), term, alone.encode()),
-                Snapshot.lines(after));
+                Snapshot.write(after));
         return after;
     }
 

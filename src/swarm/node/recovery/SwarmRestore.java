@@ -81,7 +81,7 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
         View view = withNode(wanted.backup(), self, host, now);
         Wal.create(log, seal, Wal.SEGMENT_BYTES).close();
         new Snapshots(log, seal).write(new SnapshotMeta(view.index(), 1,
-                new Configuration(List.of(), List.of()).encode()), Snapshot.lines(view));
+                new Configuration(List.of(), List.of()).encode()), Snapshot.write(view));
         new ForceNewCluster(random, now, Wal.SEGMENT_BYTES, wanted.init())
                 .force(log, seal, files, self, lastEpoch());
         clearEngine.run();
