@@ -73,12 +73,23 @@ public final class Exchange {
 
     /// Returns the request's whole body. A body longer than `max` bytes is refused with 413.
     public byte[] body(int max) throws IOException {
+        return body(max, max, () -> { });
+    }
+
+    /// The same, but runs `beforeRest` once `small` bytes were read. That may wait without using
+    /// up the client's time.
+    public byte[] body(int max, int small, IoAction beforeRest) throws IOException {
         if (body.left() > max) {
-            throw new HttpException(413, "body is longer than " + max + " bytes");
+            throw HttpBody.tooLong(max);
         }
         connection.setDeadline(limits.bodyMs(), true);
-        body();
-        byte[] bytes = body.readAll(max);
+        byte[] first = body().readNBytes(small);
+        if (first.length == small) {
+            connection.setDeadline(0, true);
+            beforeRest.run();
+            connection.setDeadline(limits.bodyMs(), true);
+        }
+        byte[] bytes = body.readAll(first, max);
         connection.setDeadline(0, true);
         return bytes;
     }

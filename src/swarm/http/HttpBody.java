@@ -2,6 +2,7 @@ package swarm.http;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 
 /// The body of one message, as a stream. It ends where the body ends, and leaves the connection at
 /// the start of the next message. A body that is cut short causes an exception, never a normal end
@@ -58,11 +59,21 @@ public class HttpBody extends InputStream {
 
     /// Returns the whole body. A body longer than `max` bytes is refused with 413.
     public byte[] readAll(int max) throws IOException {
-        byte[] bytes = readNBytes(max);
+        return readAll(new byte[0], max);
+    }
+
+    /// The same for a body whose `first` bytes were already read.
+    byte[] readAll(byte[] first, int max) throws IOException {
+        byte[] rest = readNBytes(max - first.length);
         if (!ended && read() >= 0) {
-            throw new HttpException(413, "body is longer than " + max + " bytes");
+            throw tooLong(max);
         }
-        return bytes;
+        return first.length == 0 ? rest
+                : ByteBuffer.allocate(first.length + rest.length).put(first).put(rest).array();
+    }
+
+    static HttpException tooLong(int max) {
+        return new HttpException(413, "body is longer than " + max + " bytes");
     }
 
     boolean ended() {

@@ -11,7 +11,12 @@ import e2e.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 /// A daemon whose node has more state than fits into its heap.
@@ -40,6 +45,20 @@ class MemorySoak {
 
             lab.start();
             Lab.await("with more memory all is there", () -> tasks(lab) == TASKS);
+        }
+    }
+
+    @Test
+    void largestRequestsTakeTurns() throws Exception {
+        String body = "{\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"i\",\"Env\":[\"A="
+                + "x".repeat(4_000_000) + "\"]}}}";
+        try (Lab lab = Lab.ofProcesses().start(heap(160)).init();
+                ApiClient api = new ApiClient(lab);
+                ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            Callable<Integer> create = () -> api.ask("POST", "/services/create", body).status();
+            for (Future<Integer> status : clients.invokeAll(Collections.nCopies(40, create))) {
+                assertEquals(413, status.get());
+            }
         }
     }
 

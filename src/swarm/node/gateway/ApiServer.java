@@ -53,9 +53,6 @@ import swarm.runtime.Time;
 /// `advice` has the problems of a member's host that only `/info` shows.
 public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<List<Problem>> advice)
         implements Handler {
-    /// The maximum size of a request body. Docker's only limit is the memory; a config may have
-    /// 1,000 KiB, in base 64 and JSON.
-    private static final int BODY_BYTES_MAX = 4 << 20;
     /// The size of the parts in which a backup is sent and read.
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -64,10 +61,12 @@ public record ApiServer(Lifecycle lifecycle, EngineGateway gateway, Supplier<Lis
         if (ApiRouter.restores(head)) {
             serve(exchange, head);
         } else if (ApiRouter.handles(head)) {
-            serve(exchange, head.with(exchange.body(BODY_BYTES_MAX)));
+            try (LargeBody body = new LargeBody()) {
+                serve(exchange, head.with(body.read(exchange)));
+            }
         } else if (ApiRouter.attachesContainer(head) && lifecycle.member().isPresent()) {
             respond(exchange, new AttachedContainers(lifecycle, gateway)
-                    .answer(head.with(exchange.body(BODY_BYTES_MAX)), exchange.request()));
+                    .answer(head.with(exchange.body(LargeBody.BYTES_MAX)), exchange.request()));
         } else if (ApiRouter.filtersContainers(head)) {
             respond(exchange, new ContainerList(gateway)
                     .answer(head, exchange.request()));
