@@ -40,6 +40,11 @@ public final class Exchange {
     /// The thread that reads from the connection while the handler responds, if there is one.
     private Optional<Thread> inBackground = Optional.empty();
 
+    /// A handler's wait in the middle of a body.
+    public interface Pause {
+        void await() throws IOException;
+    }
+
     /// `reusable` is false if the connection serves no further request in any case.
     Exchange(HttpConnection connection, Request request, ServerLimits limits, boolean reusable,
             IoAction onBegin) throws IOException {
@@ -78,7 +83,7 @@ public final class Exchange {
 
     /// The same, but runs `beforeRest` once `small` bytes were read. That may wait without using
     /// up the client's time.
-    public byte[] body(int max, int small, IoAction beforeRest) throws IOException {
+    public byte[] body(int max, int small, Pause beforeRest) throws IOException {
         if (body.left() > max) {
             throw HttpBody.tooLong(max);
         }
@@ -86,7 +91,7 @@ public final class Exchange {
         byte[] first = body().readNBytes(small);
         if (first.length == small) {
             connection.setDeadline(0, true);
-            beforeRest.run();
+            beforeRest.await();
             connection.setDeadline(limits.bodyMs(), true);
         }
         byte[] bytes = body.readAll(first, max);
