@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.model.Node;
+import swarm.core.model.NodeProblems;
+import swarm.core.model.Problem;
 import swarm.core.model.Task;
 
 /// Host c, which was the node `idc`, joins as the node `idnew`. `swarm status` tells the two apart,
@@ -64,6 +66,20 @@ final class ReturnedHostTest {
         typeAfter(movesFirst ? "To use" : "has replaced");
         site.follow(movesFirst ? "has replaced" : "To use");
         assertRunsOn("idnew");
+    }
+
+    @Test void hostWithABlankInItsNameIsNamedByItsId() {
+        site.join("new", "lab 2");
+        site.type("service move -d db1.1 idnew");
+        site.pass(5);
+        site.type("node update --availability drain idnew");
+        site.pass(5);
+        problem("`swarm node update --availability active idnew`");
+        site.leader.setStatus(site.swarm.id("new"), Node.State.DOWN);
+        Node lost = site.leader.view.node(site.swarm.id("new")).orElseThrow();
+        Problem down = NodeProblems.of(lost).getFirst();
+        assertEquals("lab 2", down.subject());
+        assertTrue(down.remedy().contains("`swarm node rm idnew`"), down.remedy());
     }
 
     @Test void cloneGetsNothingWhileTheOriginalIsOff() {

@@ -321,16 +321,19 @@ class StatusTest extends StatusFixture {
                 world.out.toString().split("1 node ", -1).length - 1);
     }
 
-    @Test
-    void remedyMayHaveAnyHostname() {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', value = {"lab 2|n2", "pc$1|n2", "Ann's|n2",
+            "-f|n2", "self|n2", "lab_2.example-1|lab_2.example-1"})
+    void commandHasTheIdUnlessTheNameIsOnePlainWord(String name, String word) {
         have(1, 1);
         lose(2, "down", "heartbeat failure");
         nodes.set(1, nodes.get(1).asObj()
-                .with("Description", Json.obj().with("Hostname", "pc$1")));
-        type(nodes, 1, Problem.Kind.NODE_DOWN.about("pc$1", "heartbeat failure"));
+                .with("Description", Json.obj().with("Hostname", name)));
+        type(nodes, 1, Problem.Kind.NODE_DOWN.about(name, "heartbeat failure"));
         script("", "");
-        assertEquals(0, world.run("status"), world.err::toString);
-        assertTrue(world.out.toString().contains("`swarm node rm pc$1`"), world.out.toString());
+        String shown = shown();
+        assertTrue(shown.contains(name + " is down"), shown);
+        assertTrue(shown.contains("`swarm node rm " + word + "`"), shown);
     }
 
     @Test

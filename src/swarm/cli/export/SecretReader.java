@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
+import swarm.core.model.NodeId;
 import swarm.http.Headers;
 import swarm.io.engine.LogFrame;
 import swarm.json.Json;
@@ -45,8 +46,9 @@ public final class SecretReader {
     TreeMap<String, byte[]> read(List<Json.Obj> secrets) throws CommandException {
         Json.Obj node = context.get("/nodes/", context.node("self"));
         if (!node.obj("Spec").str("Availability").equals("active")) {
+            String word = new NodeId(node.str("ID")).inCommand(Export.hostname(node));
             throw failure("this node takes no tasks; export on a manager that is active, or run "
-                    + "`docker node update --availability active " + Export.hostname(node)
+                    + "`docker node update --availability active " + word
                     + "` first and undo that after the import");
         }
         cleanUp();

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Problem.Kind;
 import swarm.json.Json;
@@ -193,7 +194,8 @@ final class StatusProblems {
 
     /// Returns the same nodes for a command.
     private String arguments(List<String> ids) {
-        return ids.stream().limit(NAMES_MAX).map(id -> sharesName(id) ? id : hostname(id))
+        return ids.stream().limit(NAMES_MAX)
+                .map(id -> sharesName(id) ? id : new NodeId(id).inCommand(hostname(id)))
                 .collect(Collectors.joining(" "));
     }
 

@@ -27,7 +27,7 @@ public final class NodeProblems {
         String message = node.status().message();
         if (node.down()) {
             return List.of((node.left() ? Problem.Kind.NODE_LEFT : Problem.Kind.NODE_DOWN)
-                    .about(hostname, message));
+                    .about(node.id().inCommand(hostname), message).withSubject(hostname));
         }
         if (message.isEmpty()) {
             return List.of();

@@ -103,10 +103,11 @@ public final class View {
         return task.nodeId().flatMap(this::node);
     }
 
-    /// Returns the word for a node in a command: its name, or its id if others have that name too.
+    /// Returns the word for a node in a command: its name, or its id if others have that name too,
+    /// or if it is not one plain word.
     public String nameOrId(Node node) {
         String name = node.description().hostname();
-        return nodeTable().named(name).size() > 1 ? node.key() : name;
+        return nodeTable().named(name).size() > 1 ? node.key() : node.id().inCommand(name);
     }
 
     public Table<Service> serviceTable() {
