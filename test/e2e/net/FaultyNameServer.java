@@ -16,9 +16,13 @@ public final class FaultyNameServer implements AutoCloseable {
     private final DatagramSocket socket;
 
     public FaultyNameServer(List<Integer> script) throws IOException {
+        this(ADDRESS, script);
+    }
+
+    public FaultyNameServer(String address, List<Integer> script) throws IOException {
         TestEngine.need("own".equals(System.getenv("SWARM_TEST_WORLD")),
                 "port 53 is bound in a world of the tests' own (root, unshare)");
-        socket = new DatagramSocket(new InetSocketAddress(ADDRESS, 53));
+        socket = new DatagramSocket(new InetSocketAddress(address, 53));
         Thread.ofPlatform().daemon().start(() -> serve(script));
     }
 

@@ -286,6 +286,13 @@ class NamesSlow {
                 "the node does not delay the engine");
     }
 
+    /// A forwarded query for this name fails only after several seconds.
+    @Order(4)
+    @Test void questionThatTheServersKeepIgnoringFailsAtOnce() throws IOException {
+        Lab.await("the failure takes less than a second", () ->
+                ask(client, GATEWAY + ":53", "1", "void.lan").equals("void.lan failure"));
+    }
+
     @Order(5)
     @Test void hostsOfTheLanGetNoAnswer() throws IOException {
         assertEquals("plain.test 192.0.2.1",

@@ -101,7 +101,11 @@ public record DnsMessage(byte[] bytes, int end, String name, int type) {
 
     /// Returns whether a reply leaves the question to the next server.
     static boolean isFailure(byte[] reply) {
-        return List.of(SERVER_FAILURE, REFUSED).contains(reply[3] & CODE_BITS);
+        return List.of(SERVER_FAILURE, REFUSED).contains(code(reply));
+    }
+
+    static int code(byte[] reply) {
+        return reply[3] & CODE_BITS;
     }
 
     /// Returns whether a reply has records that answer its question.

@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
@@ -22,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import swarm.runtime.HostInterface;
+import swarm.runtime.Time;
 
 /// The DNS server of one network, at the gateway's address. A container asks the engine's resolver,
 /// 127.0.0.11, which forwards to this one what it does not know. The source address is the
@@ -57,6 +57,7 @@ public final class DnsServer implements AutoCloseable {
     private final QuerySlots slots;
     private final Consumer<String> log;
     private final Random random = new Random();
+    private final FailedQueries failed = new FailedQueries();
     /// Present while the server listens. Used only by the thread that opens and closes it.
     private Optional<DatagramSocket> udp = Optional.empty();
     private Optional<ServerSocket> tcp = Optional.empty();
@@ -223,8 +224,19 @@ public final class DnsServer implements AutoCloseable {
     private byte[] forward(DnsMessage query, String client, boolean stream)
             throws InterruptedException {
         Names known = names.get();
-        List<String> servers = known.upstream(client, upstream.all());
-        return known.asksItself(client) ? query.reply(DnsMessage.REFUSED)
-                : new Resolver(query, stream).forward(servers);
+        if (known.asksItself(client)) {
+            return query.reply(DnsMessage.REFUSED);
+        }
+        var question = new FailedQueries.Question(client, query.name(), query.type());
+        if (failed.isHeld(question, Time.now())) {
+            return query.reply(DnsMessage.SERVER_FAILURE);
+        }
+        byte[] reply = new Resolver(query, stream).forward(known.upstream(client, upstream.all()));
+        if (DnsMessage.isFailure(reply)) {
+            failed.onFailure(question, Time.now());
+        } else {
+            failed.onAnswer(question);
+        }
+        return reply;
     }
 }

@@ -33,7 +33,7 @@ record Resolver(DnsMessage query, boolean stream) {
     /// When a query for a short name is repeated. Its client does not repeat it, see [#forward].
     private static final int REPEAT_MS = 1_200;
 
-    /// The reply of the server at this place in the list; empty if it cannot be reached.
+    /// The reply of the server at this place in the list; empty if it is unreachable or refuses.
     private record Outcome(int place, Optional<byte[]> reply) { }
 
     /// Returns the reply for the client. Without a server the name does not exist: if the reply
@@ -101,10 +101,17 @@ record Resolver(DnsMessage query, boolean stream) {
         try {
             InetSocketAddress to = new InetSocketAddress(InetAddress.ofLiteral(server), PORT);
             return Optional.of(stream ? askByStream(to) : askByDatagram(to))
-                    .filter(query::isAnsweredBy);
+                    .filter(query::isAnsweredBy).filter(reply -> !isRefusal(server, reply));
         } catch (IOException | IllegalArgumentException failed) {
             return Optional.empty();
         }
+    }
+
+    /// Returns whether a server refuses the name. systemd-resolved refuses all names without a dot,
+    /// but many of its versions reply with a failure (systemd issue 34101).
+    private boolean isRefusal(String server, byte[] reply) {
+        return server.equals(UpstreamServers.RESOLVED) ? DnsMessage.isFailure(reply)
+                : DnsMessage.code(reply) == DnsMessage.REFUSED;
     }
 
     /// Skips datagrams that are not the reply. If that is larger than the client allows, the client

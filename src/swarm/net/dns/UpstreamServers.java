@@ -22,7 +22,7 @@ public final class UpstreamServers {
     private static final Path PROCESSES = Path.of("/proc");
     private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
     /// The address of systemd-resolved, and the file with the servers that it asks.
-    private static final String RESOLVED = "127.0.0.53";
+    static final String RESOLVED = "127.0.0.53";
     private static final Path BEHIND_RESOLVED = Path.of("/run/systemd/resolve/resolv.conf");
     private static final String DAEMON_JSON = "/etc/docker/daemon.json";
 

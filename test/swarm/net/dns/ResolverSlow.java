@@ -8,15 +8,35 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A short name may be a host of the site. Its client takes "no such name" as final, so only a
-/// server that stays silent may lead to that reply.
+/// server that stays silent or refuses it may lead to that reply.
 class ResolverSlow {
     private static final int NO_ERROR = 0;
 
     private static int codeAfter(Integer... script) throws IOException, InterruptedException {
-        DnsMessage query = DnsMessage.parse(NamesTest.query("nas", DnsMessage.A)).orElseThrow();
-        try (FaultyNameServer _ = new FaultyNameServer(List.of(script))) {
-            return new Resolver(query, false).forward(List.of(FaultyNameServer.ADDRESS))[3] & 15;
+        return code("nas", FaultyNameServer.ADDRESS, script);
+    }
+
+    private static int code(String name, String server, Integer... script)
+            throws IOException, InterruptedException {
+        DnsMessage query = DnsMessage.parse(NamesTest.query(name, DnsMessage.A)).orElseThrow();
+        try (FaultyNameServer _ = new FaultyNameServer(server, List.of(script))) {
+            return DnsMessage.code(new Resolver(query, false).forward(List.of(server)));
         }
+    }
+
+    @Test void onlyAShortNameDoesNotExistIfTheServerRefusesIt()
+            throws IOException, InterruptedException {
+        assertEquals(DnsMessage.NAME_ERROR, codeAfter(DnsMessage.REFUSED));
+        assertEquals(DnsMessage.SERVER_FAILURE,
+                code("nas.test", FaultyNameServer.ADDRESS, DnsMessage.REFUSED));
+    }
+
+    @Test void failureOfSystemdResolvedIsItsRefusalOfAShortName()
+            throws IOException, InterruptedException {
+        assertEquals(DnsMessage.NAME_ERROR,
+                code("db", UpstreamServers.RESOLVED, DnsMessage.SERVER_FAILURE));
+        assertEquals(DnsMessage.SERVER_FAILURE,
+                code("db.test", UpstreamServers.RESOLVED, DnsMessage.SERVER_FAILURE));
     }
 
     @Test void lostQueryIsRepeated() throws IOException, InterruptedException {
