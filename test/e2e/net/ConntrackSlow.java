@@ -10,13 +10,19 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import sim.SiteRoutes;
+import sim.TestObjects;
+import swarm.core.model.Network;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
+import swarm.core.protocol.AgentMessage;
 import swarm.core.routes.KnownRoutes;
 import swarm.core.routes.LiveTasks;
+import swarm.core.routes.SavedRoutes;
 import swarm.core.routes.Translation;
 import swarm.core.store.SharedMap;
 import swarm.net.kernel.Conntrack;
+import swarm.net.kernel.Prompts;
+import swarm.net.kernel.Tables;
 import swarm.net.proxy.Mesh;
 import swarm.node.agent.ConnectionCleaner;
 
@@ -62,6 +68,35 @@ class ConntrackSlow {
             select.select([last], [], [], 60)
             print(os.strerror(last.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)))
             END""";
+    /// Opens `%d` connections through a virtual address, which the task then loses without a
+    /// packet (TCP_REPAIR), and one that it keeps. Prints how many clients are reset while the
+    /// command `%s` runs, and whether the last one still works.
+    private static final String LISTENERS = """
+            ip route add local 10.0.1.0/24 dev lo
+            iptables -t nat -A OUTPUT -d 10.0.1.2 -j DNAT --to-destination 10.0.1.12
+            sysctl -qw net.ipv4.tcp_challenge_ack_limit=1000
+            ulimit -n 4096
+            /usr/bin/python3 -S - <<'END'
+            import select, socket, subprocess
+            server = socket.create_server(("10.0.1.12", 80))
+            def connect():
+                client = socket.create_connection(("10.0.1.2", 80), 60, ("10.0.1.99", 0))
+                return client, server.accept()[0]
+            clients, waiting, reset = [], select.poll(), 0
+            for _ in range(%d):
+                client, task = connect()
+                task.setsockopt(socket.IPPROTO_TCP, 19, 1)
+                task.close()
+                clients.append(client)
+                waiting.register(client, select.POLLERR)
+            client, task = connect()
+            cleaner = subprocess.Popen("%s", shell=True, stdin=subprocess.PIPE)
+            while reset < len(clients) and (ended := waiting.poll(30_000)):
+                reset += len([waiting.unregister(file) for file, _ in ended])
+            cleaner.communicate()
+            print(reset, "reset,", "one works" if not client.getsockopt(
+                socket.SOL_SOCKET, socket.SO_ERROR) and client.send(b"?") and task.recv(1) else "")
+            END""";
     private static final String RESET = "Connection reset by peer";
     private static final String WITHOUT = "setpriv --inh-caps -%1$s --bounding-set -%1$s ";
     private static final String COUNT = "cat /proc/sys/net/netfilter/nf_conntrack_count";
@@ -90,6 +125,21 @@ class ConntrackSlow {
         }
     }
 
+    @Test void onlyOldListenersAreResetIfASuccessorServesAtTheirTasksAddress() throws IOException {
+        try (TestNetwork net = TestNetwork.of(1)) {
+            assertEquals("3 reset, one works",
+                    net.sh(0, LISTENERS.formatted(3, MAIN + " replace")));
+        }
+    }
+
+    /// The host has the limit of kernels before 6.0, which is at most 1,500 answers in a second.
+    @Test void moreListenersThanTheirHostAnswersAtOnceAreAllReset() throws IOException {
+        try (TestNetwork net = TestNetwork.of(1)) {
+            assertEquals("3100 reset, one works",
+                    net.sh(0, LISTENERS.formatted(3_100, MAIN + " replace")));
+        }
+    }
+
     @Test void withoutARawSocketTheNextPacketGetsTheResetAndTheNodeSaysSo() throws IOException {
         try (TestNetwork net = TestNetwork.of(1)) {
             String main = WITHOUT.formatted("net_raw") + MAIN;
@@ -109,14 +159,18 @@ class ConntrackSlow {
     }
 
     /// `delete` deletes the entries with mark 7, and prints the others that it is offered. `clean`
-    /// prints the first problem of a cleaner.
+    /// prints the first problem of a cleaner. `replace` is [#replaceTask].
     public static void main(String[] args) throws IOException {
         if (args[0].equals("delete")) {
             Conntrack.deleteIf(entry -> {
                 boolean marked = entry.mark() == 7;
                 System.out.print(marked ? "" : entry + "\n");
                 return marked;
-            });
+            }, _ -> false, new Prompts());
+            return;
+        }
+        if (args[0].equals("replace")) {
+            replaceTask();
             return;
         }
         List<Problem> problems = new CopyOnWriteArrayList<>();
@@ -128,5 +182,30 @@ class ConntrackSlow {
             Lab.await("a problem is reported", () -> !problems.isEmpty());
         }
         System.out.println(problems.getFirst().kind() + ": " + problems.getFirst().cause());
+    }
+
+    /// Tells a cleaner that the task at 10.0.1.12 has ended, and that another one serves at its
+    /// address. The cleaner runs until the input ends.
+    private static void replaceTask() throws IOException {
+        try (Mesh mesh = new Mesh("127.0.0.1", _ -> { }, _ -> { });
+                ConnectionCleaner cleaner = new ConnectionCleaner(mesh, true, _ -> { })) {
+            for (LiveTasks tasks : List.of(withTask(1), withTask(2))) {
+                cleaner.onDecided(Optional.of(tasks));
+                cleaner.onApplied(Optional.of(tasks));
+            }
+            System.in.readAllBytes();
+        }
+    }
+
+    private static LiveTasks withTask(int task) {
+        Network network = TestObjects.network("front", 1, false);
+        var tasks = new AgentMessage.NetworkUpdate(network.id(), Optional.of(network),
+                List.of(Tables.web(task, "10.0.1.12", 2, "10.0.1.2")), List.of());
+        SavedRoutes routes = new SavedRoutes(
+                new AgentMessage.Peers(true, List.of(), List.of(), true),
+                new AgentMessage.PortBackends(true, List.of(), List.of()),
+                new AgentMessage.Networks(true, 4_789, List.of(tasks)), List.of(), List.of());
+        return new LiveTasks(new NodeId("n1"), KnownRoutes.NONE.with(routes), SharedMap.empty(),
+                List.of());
     }
 }

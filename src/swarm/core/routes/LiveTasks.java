@@ -6,6 +6,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.model.Backend;
+import swarm.core.model.Network;
+import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.NodeId;
 import swarm.core.model.Peer;
 import swarm.core.model.TaskId;
@@ -56,13 +58,25 @@ public record LiveTasks(NodeId node, KnownRoutes known, SharedMap<TaskId, Backen
     /// Whether a task with a port or an address has ended since an earlier version. The cost
     /// follows the changes.
     private boolean anyEndedSince(LiveTasks before) {
-        boolean behindPort = Stream.concat(known.backends().since(before.known.backends()).stream(),
-                withdrawn.since(before.withdrawn).stream())
-                .anyMatch(change -> backend(change.key()).isEmpty());
+        boolean behindPort = !backendsEndedSince(before).isEmpty();
         boolean local = !known.local().equals(before.known.local())
                 && !known.local().containsAll(before.known.local());
         return behindPort || local || known.networks().since(before.known.networks()).stream()
                 .anyMatch(LiveTasks::anyEnded);
+    }
+
+    /// Returns the tasks with ports that have ended since an earlier version.
+    List<Backend> backendsEndedSince(LiveTasks before) {
+        return Stream.concat(known.backends().since(before.known.backends()).stream(),
+                withdrawn.since(before.withdrawn).stream())
+                .filter(change -> backend(change.key()).isEmpty())
+                .flatMap(change -> change.before().stream()).toList();
+    }
+
+    /// Returns the task that has an address on a network.
+    Optional<TaskId> holder(Network network, String address) {
+        return known.networks().find(network.id()).flatMap(table -> table.at(address))
+                .map(NetworkEndpoint::task);
     }
 
     private static boolean anyEnded(SharedMap.Difference<String, NetworkTable> network) {

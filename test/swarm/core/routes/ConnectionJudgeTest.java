@@ -46,6 +46,9 @@ class ConnectionJudgeTest {
     private boolean answers;
     private List<RouteTables.LocalTask> containers = List.of();
     private List<NetworkEndpoint> others = List.of();
+    private List<Backend> otherBackends = List.of();
+    /// The tables of the last sweep; empty for the present ones.
+    private Optional<LiveTasks> swept = Optional.empty();
 
     private Translation entry(String to, int port, String target, int at, int mark) {
         Subnet all = new Subnet(0, 8);
@@ -76,8 +79,10 @@ class ConnectionJudgeTest {
                 List.of());
         var virtual = new AgentMessage.VirtualIpUpdate(NETWORK.id(), List.of(VIRTUAL), List.of());
         var peers = List.of(TestObjects.peer(1, false), second(), TestObjects.peer(3, false));
+        List<Backend> served = new ArrayList<>(otherBackends);
+        served.addAll(backends(serving));
         return new SavedRoutes(new AgentMessage.Peers(true, peers, List.of(), true),
-                new AgentMessage.PortBackends(true, backends(serving), List.of()),
+                new AgentMessage.PortBackends(true, served, List.of()),
                 new AgentMessage.Networks(true, 4_789, List.of(network), List.of(virtual)),
                 containers, answers ? List.of(second().node()) : List.of());
     }
@@ -87,8 +92,12 @@ class ConnectionJudgeTest {
                 TestObjects.byTask(backends(withdrawn)), hostUdp);
     }
 
+    private ConnectionJudge judge() {
+        return new ConnectionJudge(live(), swept.orElseGet(this::live));
+    }
+
     private ConnectionJudge.Verdict decide(Translation entry) {
-        return new ConnectionJudge(live()).decide(entry);
+        return judge().decide(entry);
     }
 
     /// Returns the verdicts for `t2`: by its address, the tunnel, the direct way and the proxy.
@@ -96,7 +105,7 @@ class ConnectionJudgeTest {
         return List.of(decide(byAddress()),
                 decide(entry("10.77.0.1", 8_080, "240.0.32.1", 40_001, 0)),
                 decide(entry("10.77.0.1", 8_080, "10.77.0.2", 40_001, Translation.DIRECT)),
-                new ConnectionJudge(live()).decide(8_080, new TaskId("t2"), "10.77.0.2", 40_001));
+                judge().decide(8_080, new TaskId("t2"), "10.77.0.2", 40_001));
     }
 
     private void assertEach(ConnectionJudge.Verdict verdict) {
@@ -205,6 +214,34 @@ class ConnectionJudgeTest {
         assertEquals(KEEP, decide(byAddress()));
         withdrawn = List.of();
         assertEquals(GONE, decide(byAddress()));
+    }
+
+    @Test void clientsArePromptedIfASuccessorServesAtTheAddressAndPortOfTheirTask() {
+        swept = Optional.of(live());
+        serving = List.of();
+        Backend former = backends(List.of(2)).getFirst();
+        otherBackends = List.of(new Backend(new TaskId("t9"), former.name(), former.address(),
+                former.ports(), former.node(), former.limited()));
+        others = List.of(Tables.web(9, "10.0.1.12", 2, VIRTUAL));
+        assertTrue(live().needSweepAfter(swept.get()));
+        var inherited = new ConnectionJudge.Inherited();
+        assertEquals(List.of(inherited, inherited, inherited, GONE), verdicts());
+        swept = Optional.of(live());
+        assertEquals(List.of(KEEP, KEEP, KEEP, GONE), verdicts());
+    }
+
+    @Test void clientsLeaveATaskWhoseSuccessorIsStartingAtItsAddress() {
+        swept = Optional.of(live());
+        serving = List.of();
+        others = List.of(Tables.stopping(Tables.web(9, "10.0.1.12", 2, VIRTUAL)));
+        assertEach(GONE);
+    }
+
+    @Test void endOfAnotherTaskPromptsNoClient() {
+        serving = List.of(2, 3);
+        swept = Optional.of(live());
+        serving = List.of(2);
+        assertEach(KEEP);
     }
 
     @Test void localTaskIsGoneWhenNeitherTheEngineNorTheLeaderHasIt() {
