@@ -15,7 +15,8 @@ public record Hints(String program, String sudoProgram, boolean needsSudo) {
     private static final List<String> INSTALL_COMMANDS =
             List.of("install", "uninstall", "docker-socket");
     private static final String ROOTS_PROGRAMS =
-            "dmesg|ip6?tables[a-z-]*|journalctl|kill|modprobe|ss|sysctl|systemctl|timedatectl";
+            "dmesg|ethtool|ip6?tables[a-z-]*|journalctl|kill|modprobe|ss|sysctl|systemctl|"
+                    + "timedatectl";
 
     /// Returns the advice with this user's commands.
     public String spell(String advice) {

@@ -163,7 +163,9 @@ final class Paths {
         if (filtered.contains(peer.node())) {
             return unreached(peer, ": the tunnel is open, but probes through it get no answer",
                     "Check that firewalls and routing rules accept the packets of the interface "
-                            + "swarm0; see swarm-net(7).");
+                            + "swarm0; see swarm-net(7). On VMware, turn off checksum offloading "
+                            + "for the network card of each host: "
+                            + "`ethtool -K DEVICE tx-checksum-ip-generic off`.");
         }
         if (self.relayed() || peer.relayed()) {
             return unreached(peer, " through the relay",

@@ -1,12 +1,14 @@
 package swarm.core.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
+import swarm.cli.command.Hints;
 import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.NodeId;
@@ -22,6 +24,9 @@ class TunnelProblemTest extends SteppedAgent {
     private static final long TICK_MS = 250;
     private static final String BLAMED =
             "cannot reach the containers on node2: no answer from 10.77.0.2 on 4789/udp";
+
+    /// Has node2 if it answers ARP through the tunnel.
+    private List<NodeId> filtered = List.of();
 
     @BeforeEach
     void routesToSilentNode() {
@@ -67,6 +72,16 @@ class TunnelProblemTest extends SteppedAgent {
         assertEquals(BLAMED, firstProblem(TICK_MS, true));
     }
 
+    /// VMware's network card spoils the checksums of TCP in the tunnel, and leaves ARP alone.
+    @Test
+    void remedyNamesChecksumOffloadingIfOnlyArpPasses() {
+        filtered = List.of(new NodeId("n2"));
+        firstProblem(22_000, true);
+        String shown = new Hints("swarm", "sudo swarm", true)
+                .spell(Problem.texts(agent.problems(now)));
+        assertTrue(shown.contains("`sudo ethtool -K DEVICE tx-checksum-ip-generic off`"), shown);
+    }
+
     private void fromLeader(AgentMessage.ToAgent message) {
         answerProbes(step(new AgentInput.FromManager(message)));
     }
@@ -74,7 +89,7 @@ class TunnelProblemTest extends SteppedAgent {
     private void answerProbes(List<AgentOutput> out) {
         for (AgentOutput output : out) {
             if (output instanceof AgentOutput.Traffic(RouteOutput.Probe _)) {
-                step(new AgentInput.Probed(List.of(), List.of()));
+                step(new AgentInput.Probed(List.of(), filtered));
             }
         }
     }
