@@ -16,13 +16,17 @@ import swarm.core.model.TaskState;
 
 /// The tasks whose calls hang although the engine works, as behind a file share, a volume plugin or
 /// a log driver that does not respond. A task counts from its first overdue call until a call for
-/// its container gets a result.
+/// its container gets a result. While other slow calls succeed, the engine is only busy, and no
+/// task is reported.
 ///
 /// The tasks of one version of a service have the same mounts and log driver. So if one of them
 /// hangs, all use a lane of their own, and their calls and retries delay no other service.
 final class HungTasks {
     /// How long a call may take before it is reported. A first copy into a volume can be slow.
     private static final long REPORT_MS = 60_000;
+    /// A call is reported after this time even then, or a service that often starts slowly would
+    /// hide it for ever.
+    private static final long REPORT_MAX_MS = 900_000;
     private static final int NAMES_MAX = 5;
     private static final long NANOS_PER_MS = 1_000_000;
 
@@ -64,6 +68,8 @@ final class HungTasks {
     private final SortedMap<TaskId, Entry> hung = new TreeMap<>();
     /// When the whole engine was last known to be lost, in monotonic ms; MIN_VALUE if never.
     private long engineLostAt = Long.MIN_VALUE;
+    /// When a task that seemed to hang last got its result, in monotonic ms; MIN_VALUE if none has.
+    private long recoveredAt = Long.MIN_VALUE;
 
     /// Returns when a task's last overdue call was made; MIN_VALUE if the task does not hang.
     long lastTriedAt(TaskId task) {
@@ -91,10 +97,14 @@ final class HungTasks {
     }
 
     /// Takes the answer to any call of a task.
-    void onAnswer(TaskId task, EngineAnswer answer) {
-        if (find(task).filter(entry -> entry.stillHangsAfter(answer)).isEmpty()) {
+    void onAnswer(TaskId task, EngineAnswer answer, long now) {
+        find(task).filter(entry -> !entry.stillHangsAfter(answer)).ifPresent(entry -> {
             hung.remove(task);
-        }
+            boolean wasLate = now - entry.since() >= PendingCalls.OVERDUE_MS;
+            if (wasLate && !(answer instanceof EngineAnswer.Failed)) {
+                recoveredAt = now;
+            }
+        });
     }
 
     /// Follows a task, which may end without the call. Called after each change of a machine.
@@ -111,11 +121,14 @@ final class HungTasks {
         engineLostAt = now;
     }
 
-    /// Returns one problem that names the services whose tasks have hung for long.
-    List<Problem> problems(long now) {
+    /// Returns one problem that names the services whose tasks have hung for long. `busyAt` is the
+    /// time at which a slow call last succeeded.
+    List<Problem> problems(long now, long busyAt) {
+        boolean isBusy = Math.max(busyAt, recoveredAt) > now - REPORT_MS;
+        long patienceMs = isBusy ? REPORT_MAX_MS : REPORT_MS;
         TreeSet<String> services = new TreeSet<>();
         hung.values().stream()
-                .filter(entry -> now - Math.max(entry.since(), engineLostAt) >= REPORT_MS)
+                .filter(entry -> now - Math.max(entry.since(), engineLostAt) >= patienceMs)
                 .forEach(entry -> services.add(entry.task().serviceName()));
         if (services.isEmpty()) {
             return List.of();

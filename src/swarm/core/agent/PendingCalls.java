@@ -22,12 +22,16 @@ import swarm.runtime.Invariant;
 ///
 /// A call that is *overdue* gives up its place in the lane, and continues. So calls that hang only
 /// delay the others, however many they are. An engine that is merely busy completes a slow call
-/// now and then, and that makes the others overdue later.
+/// now and then, and that makes the others overdue later, the more the slower it was. Further calls
+/// would only slow such an engine down, until they all run into their timeouts.
 final class PendingCalls {
     /// Longer than most calls, and shorter than the timeout of an inspection.
     static final long OVERDUE_MS = 8_000;
     /// A call that succeeds after this time shows that the engine is busy.
     private static final long SLOW_MS = 2_000;
+    /// The engine then counts as busy for this many times the length of that call. A start takes
+    /// several times as long as the create before it.
+    private static final long BUSY_FACTOR = 4;
     /// A call is overdue after this time even then.
     private static final long OVERDUE_MAX_MS = 60_000;
 
@@ -81,6 +85,9 @@ final class PendingCalls {
     /// When a slow call last succeeded, in monotonic ms; MIN_VALUE if none has.
     private long busyAt = Long.MIN_VALUE;
 
+    /// Until when the engine counts as busy, in monotonic ms; MIN_VALUE if it never was.
+    private long busyUntil = Long.MIN_VALUE;
+
     /// Begins a step. Returns the calls that have become overdue.
     List<Pending> advance(long time) {
         now = time;
@@ -98,7 +105,11 @@ final class PendingCalls {
             return NEVER;
         }
         long startedAt = pending.get(places.firstKey()).startedAt();
-        return Math.min(Math.max(startedAt, busyAt) + OVERDUE_MS, startedAt + OVERDUE_MAX_MS);
+        return Math.clamp(busyUntil, startedAt + OVERDUE_MS, startedAt + OVERDUE_MAX_MS);
+    }
+
+    long busyAt() {
+        return busyAt;
     }
 
     boolean room(EngineCall call) {
@@ -132,7 +143,9 @@ final class PendingCalls {
         boolean succeeded = !(finished.answer() instanceof EngineAnswer.Failed
                 || finished.answer() instanceof EngineAnswer.InProgress);
         if (wasSlow && succeeded) {
+            long busyMs = Math.min(BUSY_FACTOR * (time - ended.get().startedAt()), OVERDUE_MAX_MS);
             busyAt = time;
+            busyUntil = Math.max(busyUntil, time + busyMs);
         }
         return ended;
     }

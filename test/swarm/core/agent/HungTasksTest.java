@@ -121,10 +121,66 @@ class HungTasksTest extends SteppedAgent {
             pass(4_000);
             assertTrue(hanging.size() <= 8, hanging.size() + " calls");
             assertEquals("", reported());
-            AgentOutput.Call done = hanging.removeFirst().call();
-            serve(step(new AgentInput.CallFinished(done.callId(), perform(done.call()))));
+            finish(hanging.getFirst());
         }
         assertEquals(48, running("hung"));
+    }
+
+    /// The engine starts one container after another. The last ones wait for several minutes.
+    @ParameterizedTest
+    @ValueSource(ints = {10_000, 40_000})
+    void engineThatNeedsMinutesForSomeStartsIsNotReportedWhileOthersSucceed(int eachMs) {
+        hangs = EngineCall.Start.class::isInstance;
+        assign("hung", 16);
+        while (!hanging.isEmpty()) {
+            pass(eachMs);
+            assertEquals("", reported());
+            finish(hanging.getFirst());
+        }
+        assertEquals(16, running("hung"));
+    }
+
+    /// Each create takes 15 s, and each start 50 s. More starts at once would take longer still.
+    @Test
+    void engineWhoseCreatesWereSlowGetsNoMoreThanEightStartsAtATime() {
+        hangs = call -> call instanceof EngineCall.Create || call instanceof EngineCall.Start;
+        assign("hung", 30);
+        pass(15_000);
+        hangs = EngineCall.Start.class::isInstance;
+        List.copyOf(hanging).forEach(this::finish);
+        pass(50_000);
+        assertEquals(8, hanging.size());
+    }
+
+    /// The engine stops one container after another, and their calls time out meanwhile.
+    @Test
+    void engineThatStopsSlowlyIsNotReported() {
+        assign("hung", 16);
+        hangs = call -> call instanceof EngineCall.Stop || call instanceof EngineCall.Inspect;
+        shutDownAll();
+        pass(10_000);
+        for (String name : List.copyOf(containers.keySet())) {
+            put(name, new TreeMap<>(containers.get(name).labels()), Container.State.EXITED);
+            hangs = hangs.and(call -> !subject(call).equals(name));
+            pass(20_000);
+            assertEquals("", reported());
+        }
+    }
+
+    @Test
+    void serviceThatOftenStartsSlowlyDoesNotHideAHungOneForEver() {
+        hangs = EngineCall.Start.class::isInstance;
+        assign("hung", 1);
+        for (int run = 0; run < 35; run++) {
+            assign("hungjob" + run, 1);
+            pass(3_000);
+            Hanging start = hanging.stream()
+                    .filter(its -> subject(its.call().call()).startsWith("hungjob")).findFirst()
+                    .orElseThrow();
+            finish(start);
+            pass(27_000);
+        }
+        assertEquals("containers of hung hang there.", reported());
     }
 
     @Test
@@ -176,6 +232,12 @@ class HungTasksTest extends SteppedAgent {
     private String reported() {
         return Problem.causes(agent.problems(now).stream()
                 .filter(problem -> problem.is(Problem.Kind.TASKS_FAIL)).toList());
+    }
+
+    private void finish(Hanging slow) {
+        hanging.remove(slow);
+        AgentOutput.Call done = slow.call();
+        serve(step(new AgentInput.CallFinished(done.callId(), perform(done.call()))));
     }
 
     private void respond() {
