@@ -69,7 +69,7 @@ class FirewallRecipesSoak {
                 iptables -A DOCKER-USER -s 10.77.0.0/25 -j RETURN
                 iptables -A DOCKER-USER -p tcp --syn -d 10.0.0.0/8 -j ufw-docker-logging-deny
                 iptables -A DOCKER-USER -p tcp --syn -d 172.16.0.0/12 -j ufw-docker-logging-deny""",
-                "-i swarm0");
+                "does not open published port 9080/tcp");
     }
 
     @Test void ruleInInputWorks() throws IOException {
