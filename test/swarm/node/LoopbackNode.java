@@ -132,6 +132,10 @@ final class LoopbackNode implements AutoCloseable {
     /// Returns this manager's reply to another node. On JOIN that node shows no certificate.
     RpcReply reply(Credentials caller, Protocol protocol, RpcRequest request) throws IOException {
         try (Link link = dialledWith(caller, protocol)) {
+            if (request instanceof RpcRequest.PullImage
+                    || request instanceof RpcRequest.FindImage) {
+                link.expectHeartbeats();
+            }
             return RpcClient.ask(link, request, PATIENCE_MS);
         }
     }
