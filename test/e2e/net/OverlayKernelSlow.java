@@ -240,7 +240,7 @@ class OverlayKernelSlow extends KernelBridges {
                 Optional.of(new RouteTables.Forwarding(List.of(new RouteTables.Port(8_082, "udp",
                         Optional.empty(), List.of(new RouteTables.Destination(new NodeId("n2"),
                                 40_000, Optional.empty())))), List.of(), List.of(), List.of(),
-                        RouteTables.Probes.ANSWER, List.of(), List.of())),
+                        RouteTables.Probes.ANSWER, List.of(), List.of(), List.of())),
                 List.of(NetworkTable.of(network, List.of(task(network, 1, 11, 1)))));
     }
 

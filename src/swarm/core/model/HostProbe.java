@@ -11,7 +11,7 @@ public enum HostProbe {
     /// The node has just gone down, and the first result is due.
     PENDING("; its host is being probed"),
     ANSWERS("; its host answers"),
-    /// The host does not answer, cannot be probed, or has no task with data.
+    /// The host does not answer, cannot be probed, or has no container with data left.
     SILENT("");
 
     private final String ending;

@@ -34,6 +34,12 @@ public record Peer(NodeId node, String name, long number, String address, String
         return PAIRS.address(number * (NUMBER_MAX + 1) + caller);
     }
 
+    /// Returns the address that the node's kernel answers once its containers with data have ended.
+    /// No node has the number 0, so no pair has this address.
+    public String endedAddress() {
+        return PAIRS.address(number);
+    }
+
     /// Returns a copy that does not say that the node is down.
     public Peer withoutDown() {
         return new Peer(node, name, number, address, source, addresses, mtu, relayed, tunnel, ready,

@@ -32,8 +32,11 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
     /// `closed` are the ports of tasks, running or about to, that only nodes may use.
     /// `hostUdp` are the UDP ports of mode host of the running tasks. `lost` are the nodes that
     /// have stopped answering probes, and `unreachable` those of them whose hosts are silent too.
+    /// `writers` names the containers of all tasks that may have data; it is empty unless each one
+    /// runs, and has a link to this host.
     public record Forwarding(List<Port> ports, List<LocalTask> tasks, List<PortConfig> closed,
-            List<Long> hostUdp, Probes probes, List<NodeId> lost, List<NodeId> unreachable) { }
+            List<Long> hostUdp, Probes probes, List<NodeId> lost, List<NodeId> unreachable,
+            List<String> writers) { }
 
     /// What this node does with the probes of the others, which send it clients while it answers.
     public enum Probes {

@@ -10,6 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,6 +51,20 @@ public final class Prober {
         return Stream.concat(result.answered().stream(), result.filtered().stream()).toList();
     }
 
+    /// Returns the peers whose hosts are up, and do not give the [EndedSignal].
+    static List<NodeId> mayWrite(Peer self, List<Peer> peers) {
+        List<NodeId> up = new ArrayList<>(hostsUp(self, peers));
+        List<Peer> asked = peers.stream().filter(peer -> up.contains(peer.node())).toList();
+        try {
+            sendArp(asked, Peer::endedAddress);
+            Time.pause(asked.isEmpty() ? 0 : WAITS_MS.getLast());
+            up.removeAll(readArp(asked, Peer::endedAddress));
+        } catch (IOException noProgram) {
+            // Nothing shows that their containers have ended.
+        }
+        return up;
+    }
+
     private static Result probe(Prober prober, Peer self, List<Peer> peers) {
         try (Selector selector = Selector.open()) {
             try {
@@ -69,7 +84,7 @@ public final class Prober {
         long end = Time.now();
         for (long waitMs : WAITS_MS) {
             if (waitMs == WAITS_MS.getLast()) {
-                sendArp(silent(peers));
+                sendArp(silent(peers), peer -> peer.calledBy(0));
             }
             for (Peer peer : peers) {
                 if (!answered.contains(peer.node())) {
@@ -84,7 +99,7 @@ public final class Prober {
                 return;
             }
         }
-        readArp(silent(peers));
+        filtered.addAll(readArp(silent(peers), peer -> peer.calledBy(0)));
     }
 
     /// Returns the peers that should have answered.
@@ -94,19 +109,22 @@ public final class Prober {
     }
 
     /// The kernel sends a request when a neighbour enters the state `probe`.
-    private static void sendArp(List<Peer> peers) throws IOException {
+    private static void sendArp(List<Peer> peers, Function<Peer, String> address)
+            throws IOException {
         Command.batch("ip", peers.stream().flatMap(peer -> Stream.of("stale", "probe").map(state ->
-                "neigh replace " + peer.calledBy(0) + " lladdr " + PortTunnel.mac(peer) + " dev "
+                "neigh replace " + address.apply(peer) + " lladdr " + PortTunnel.mac(peer) + " dev "
                         + PortTunnel.DEVICE + " nud " + state + "\n"))
                 .collect(Collectors.joining()));
     }
 
-    private void readArp(List<Peer> peers) throws IOException {
+    private static List<NodeId> readArp(List<Peer> peers, Function<Peer, String> address)
+            throws IOException {
         Tunnel reachable = new TunnelListing(peers.isEmpty() ? ""
                 : Command.output("ip", "-4", "neigh", "show", "nud", "reachable"))
                 .of(PortTunnel.DEVICE);
-        peers.stream().filter(peer -> reachable.neighbours().containsKey(peer.calledBy(0)))
-                .forEach(peer -> filtered.add(peer.node()));
+        return peers.stream()
+                .filter(peer -> reachable.neighbours().containsKey(address.apply(peer)))
+                .map(Peer::node).toList();
     }
 
     /// The socket is bound to the tunnel's address, so that nothing is sent if there is no tunnel.

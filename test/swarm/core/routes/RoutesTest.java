@@ -8,11 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
+import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.Backend;
+import swarm.core.model.ContainerSpec;
 import swarm.core.model.DataPath;
 import swarm.core.model.HostSettings;
 import swarm.core.model.Network;
@@ -85,6 +88,24 @@ class RoutesTest {
         assertTrue(hasTunnelAfter(1));
         routes.observe(db, TaskState.SHUTDOWN, Optional.empty());
         assertFalse(hasTunnelAfter(5));
+    }
+
+    @Test void tablesNameTheContainersWithDataOnlyWhileAllRun() {
+        ContainerSpec spec = LeaderFixture.replicated("db", 1,
+                "'ContainerSpec':{'Image':'i','Mounts':[{'Source':'/srv'}]}", "")
+                .taskTemplate().container();
+        sendPeersOnly(TestObjects.peer(1, false), TestObjects.peer(2, false));
+        Container running = new Container("c", "db", new TreeMap<>(), Container.State.RUNNING, 7,
+                0, false, "", Optional.empty(), List.of());
+        routes.observe(TestObjects.task("t1", "n1", spec, RestartPolicy.DEFAULTS),
+                TaskState.RUNNING, Optional.of(running));
+        pass(1);
+        assertEquals(List.of("c 7"),
+                set.orElseThrow().tables().forwarding().orElseThrow().writers());
+        routes.observe(TestObjects.task("t2", "n1", spec, RestartPolicy.DEFAULTS),
+                TaskState.STARTING, Optional.empty());
+        pass(1);
+        assertEquals(List.of(), set.orElseThrow().tables().forwarding().orElseThrow().writers());
     }
 
     @Test void nodeHasTheTunnelWhileItIsAskedToProbe() {

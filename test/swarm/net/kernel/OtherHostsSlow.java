@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,15 @@ class OtherHostsSlow {
         assertEquals(List.of(FINE, FINE, "default via inet6 fe80::1 dev eth0"),
                 play("ip -4 route add default via inet6 fe80::1 dev eth0", CHECK, CHECK,
                         "ip -4 route show table 0x53000100 | cut -d ' ' -f 1-6"));
+    }
+
+    @Test void signalIsLocalOnlyOnceAllContainersOfItsWritersHaveEnded() throws IOException {
+        String add = "ip link add vethN up master br-vx4097 type veth peer name taskN";
+        String signal = "ip route get 240.0.0.1 | grep -c ^local || true";
+        assertEquals(List.of(FINE, "0", "0", "1", FINE, "0", FINE, "0"),
+                play(add.replace("N", "1"), add.replace("N", "2"), "writers 2", signal,
+                        "ip link del veth1", signal, "ip link del veth2", signal,
+                        "writers 0", signal, "writers 1", signal));
     }
 
     /// That is how util-linux 2.42 lists it. Process 2 would be a thread of the host's kernel.
@@ -196,7 +206,8 @@ class OtherHostsSlow {
 
     private static Optional<RouteTables> tables(String[] words) {
         return switch (words[0]) {
-            case "ports" -> Optional.of(withPorts(Integer.parseInt(words[1])));
+            case "ports" -> Optional.of(withPorts(Integer.parseInt(words[1]), 0));
+            case "writers" -> Optional.of(withPorts(0, Integer.parseInt(words[1])));
             case "ipv6" -> Optional.of(overIpv6());
             case "left" -> Optional.of(RouteTables.of(new NodeId("n1"), 4_789, true, List.of()));
             default -> Optional.empty();
@@ -220,7 +231,7 @@ class OtherHostsSlow {
     }
 
     /// Returns the tables of the first of two nodes. The tasks of the ports are on the second.
-    private static RouteTables withPorts(int count) {
+    private static RouteTables withPorts(int count, int writers) {
         TreeMap<NodeId, Peer> peers = new TreeMap<>();
         List.of(TestObjects.peer(1, false), TestObjects.peer(2, false))
                 .forEach(peer -> peers.put(peer.node(), peer));
@@ -231,7 +242,8 @@ class OtherHostsSlow {
         }
         return new RouteTables(peers.firstKey(), 4_789, true, peers,
                 Optional.of(new RouteTables.Forwarding(ports, List.of(), List.of(), List.of(),
-                        RouteTables.Probes.ANSWER, List.of(), List.of())),
+                        RouteTables.Probes.ANSWER, List.of(), List.of(),
+                        Collections.nCopies(writers, "container"))),
                 List.of(NetworkTable.of(TestObjects.network("front", 1, false), List.of())));
     }
 }

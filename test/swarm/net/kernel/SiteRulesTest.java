@@ -119,7 +119,8 @@ class SiteRulesTest {
         Peer self = TestObjects.peer(1, false);
         return PortRules.of(new RouteTables(self.node(), 4_789, true,
                 new TreeMap<>(Map.of(self.node(), self)), Optional.of(new RouteTables.Forwarding(
-                        List.of(), List.of(), List.of(), List.of(), probes, List.of(), List.of())),
+                        List.of(), List.of(), List.of(), List.of(), probes, List.of(), List.of(),
+                        List.of())),
                 List.of()), HOST, Set.of(), before);
     }
 }
