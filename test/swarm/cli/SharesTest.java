@@ -68,6 +68,23 @@ final class SharesTest {
         assertEquals("c", site.hosts("app"));
     }
 
+    @Test void waitForAShareThatIsGoneForGoodNamesTheWayOut() {
+        site.mount("a", NAS);
+        site.mount("a", Map.of());
+        site.create("app", PATH);
+        assertTrue(site.problems().getFirst().contains("file system of /mnt/nas/app"));
+        site.follow("If the files are local");
+        assertEquals("a", site.hosts("app"));
+    }
+
+    @Test void onlyHostWithTheShareIsNamedBeforeItIsDrained() {
+        site.mount("b", NAS);
+        site.create("app", PATH);
+        assertTrue(site.type("status").contains("tied to b"));
+        assertTrue(site.type("node update --availability drain b").contains("app.1 stops until"));
+        assertEquals("", site.hosts("app"));
+    }
+
     @Test void otherExportAtTheSamePathIsNotTheShare() {
         site.mount("a", nas(State.MOUNTED, "/hosts/a"));
         site.mount("b", nas(State.MOUNTED, "/hosts/b"));

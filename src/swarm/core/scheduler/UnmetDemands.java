@@ -15,12 +15,14 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Resources;
 import swarm.core.model.Service;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskSpec;
+import swarm.core.slots.Shares;
 import swarm.core.store.View;
 
-/// Says which constraint, reservation or drain keeps a task pending. Docker's error only counts the
-/// nodes. The answer is not stored, because it changes with every other task.
+/// Says which constraint, reservation, share or drain keeps a task pending. Docker's error only
+/// counts the nodes. The answer is not stored, because it changes with every other task.
 public final class UnmetDemands {
     private final View view;
     /// What is not reserved on each node that was looked at.
@@ -39,7 +41,7 @@ public final class UnmetDemands {
         }
         List<Node> allowed = left.stream().filter(node -> meets(node, task.spec())).toList();
         return allowed.isEmpty() ? Optional.of(unmet(task.serviceName(), task.spec()))
-                : shortage(task, allowed);
+                : missingShare(task, allowed).or(() -> shortage(task, allowed));
     }
 
     /// Returns the problem of a global service whose constraints exclude all nodes. It is advice,
@@ -81,6 +83,18 @@ public final class UnmetDemands {
                         "Make " + view.nameOrId(away) + " available."))
                 .orElse(problem("none meets " + all + " at once",
                         "Change these constraints, or a node."));
+    }
+
+    /// The swarm remembers a share that was unmounted, also if that was for good.
+    private Optional<Problem> missingShare(Task task, List<Node> nodes) {
+        List<String> sources = new Shares(task, view).missingOn(nodes.stream());
+        if (sources.isEmpty()) {
+            return Optional.empty();
+        }
+        String label = "--label-add " + Storage.LABEL + "=" + Storage.PINNED;
+        return Optional.of(problem("none that is available has mounted the network file system of "
+                + String.join(" and ", sources), "Mount it, or make a node that has it available. "
+                + "If the files are local now, run " + update(task.serviceName(), label)));
     }
 
     private Optional<Problem> shortage(Task task, List<Node> nodes) {
