@@ -33,6 +33,10 @@ final class OrdinaryStacksTest {
             on c db rows; fill a rows; new dump JOB rows
             c c
 
+            a backup job beside the copy of a replica that was scaled away
+            new db --replicas=2 rows; scale -d db=1; new dump JOB rows:ro
+            a a
+
             a nightly job after a move
             on c db rows; new dump JOB rows; rm dump; move db.1 b; new dump JOB rows
             b b
@@ -102,6 +106,14 @@ final class OrdinaryStacksTest {
             new app files; new worker --replicas=2 files
             a a FAILS
 
+            numbered workers of which the second would not see the files
+            new app files; run w1 files = shop work; run w2 files = shop work
+            a a - FAILS
+
+            a worker that the user has let join on their only host, with more replicas
+            new app1 @c files; later; new app2 @c files; move app2.1 c; scale -d app2=3
+            c ccc
+
             an application and its worker that may leave their data, during a drain
             new app -l=swarm.data=local files; new worker -l=swarm.data=local files; drain a
             b b FAILS
@@ -114,7 +126,15 @@ final class OrdinaryStacksTest {
             run one -e=ID=1 data = kafka; run two -e=ID=2 data = kafka
             a b
 
-            the same, each bound to its host
+            members that are numbered in the names of their files
+            run r1 data = redis serve 1.conf; run r2 data = redis serve 2.conf
+            a b
+
+            members whose scripts differ in more than a number
+            run db-a data = pg sh -c primary; run db-b data = pg sh -c standby
+            a - FAILS
+
+            members that are each bound to their host
             new one @a data; new two @b data; new three @c data
             a c b
 
