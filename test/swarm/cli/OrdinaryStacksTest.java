@@ -90,6 +90,10 @@ final class OrdinaryStacksTest {
             run app files = shop; run worker files = shop celery worker
             a a notice
 
+            a worker and its scheduler, whose options come first
+            run worker files = shop celery -A shop worker; run beat files = shop celery -A shop beat
+            a a notice
+
             a worker from that image that is added later
             run app files = shop; later; run worker files = shop celery worker
             a - FAILS
