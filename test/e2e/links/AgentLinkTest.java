@@ -124,17 +124,22 @@ class AgentLinkTest {
         agent.link.redial(Optional.empty());
         agent.awaitUp();
         agent.link.openStandbyLinks();
-        assertEquals(new AgentInput.StandbyDialed(second.addr(), true), agent.next());
-        first.server.close();
+        // On a busy machine the second dial may overtake the first.
+        AgentInput dialed = agent.next();
+        boolean isInOrder = dialed.equals(new AgentInput.StandbyDialed(second.addr(), true));
+        AgentLinkFixture.TestManager standby = isInOrder ? second : first;
+        assertEquals(new AgentInput.StandbyDialed(standby.addr(), true), dialed);
+        AgentLinkFixture.TestManager linked = isInOrder ? first : second;
+        linked.server.close();
         assertInstanceOf(AgentInput.LinkDown.class, agent.next());
         agent.link.redial(Optional.empty());
         agent.awaitUp();
         agent.link.send(TestMessages.heartbeat("s"));
         assertEquals(new ManagerInput.FromAgent(W1, "127.0.0.1", TestMessages.heartbeat("s")),
-                second.next(), "and nothing was said before");
-        assertEquals(1, second.links());
+                standby.next(), "and nothing was said before");
+        assertEquals(1, standby.links());
         agent.link.openStandbyLinks();
-        assertEquals(new AgentInput.StandbyDialed(first.addr(), false), agent.next());
+        assertEquals(new AgentInput.StandbyDialed(linked.addr(), false), agent.next());
     }
 
     @Test
