@@ -402,6 +402,7 @@ public final class SimEngine {
             case EngineCall.Inspect inspect -> withContainer(inspect.container(),
                     container -> new EngineAnswer.Inspected(container.inspected()));
             case EngineCall.EnsureImage image -> pull(image.image());
+            case EngineCall.FetchVolumes _ -> new EngineAnswer.Done();
             case EngineCall.Create create -> create(create.request());
             case EngineCall.Start start ->
                 withContainer(start.container(), container -> start(container, now));

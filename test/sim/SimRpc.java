@@ -232,7 +232,7 @@ public final class SimRpc {
             }
             case RpcRequest.DialBack _, RpcRequest.SubscribeLogs _,
                     RpcRequest.DeliverStream _, RpcRequest.PullImage _, RpcRequest.FindImage _,
-                    RpcRequest.ReachContainer _ ->
+                    RpcRequest.ReachContainer _, RpcRequest.PullVolume _ ->
                 throw new Violation("never sent here: " + request);
         }
     }

@@ -350,6 +350,7 @@ public final class SwarmNode implements AutoCloseable {
                 streams.logs().publish(order);
             case AgentInput.FromManager(AgentMessage.SendImage order) -> streams.send(order,
                     () -> link.send(new AgentMessage.NoImage(order.stream())));
+            case AgentInput.FromManager(AgentMessage.SendVolume order) -> streams.send(order);
             case AgentInput.FromManager(AgentMessage.ServeContainer order) -> streams.serve(order);
             case AgentInput.FromManager(AgentMessage.RootCertificate rootCertificate) ->
                 roles.onRootCertificate(rootCertificate);

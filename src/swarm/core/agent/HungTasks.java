@@ -86,9 +86,9 @@ final class HungTasks {
         return hung.values().stream().anyMatch(entry -> entry.makesSuspect(task));
     }
 
-    /// Takes a call that has given up its place. A pull reports its own progress.
+    /// Takes a call that has given up its place. A pull or a copy reports its own progress.
     void onOverdue(Task task, EngineCall call, long startedAt) {
-        if (call instanceof EngineCall.EnsureImage) {
+        if (PendingCalls.lane(call) == Lane.PULLING) {
             return;
         }
         long graceNs = call instanceof EngineCall.Stop stop ? stop.graceNs().orElse(0L) : 0;

@@ -183,7 +183,7 @@ final class PendingCalls {
     static Lane lane(EngineCall call) {
         return switch (call) {
             case EngineCall.Stop _ -> Lane.STOPPING;
-            case EngineCall.EnsureImage _ -> Lane.PULLING;
+            case EngineCall.EnsureImage _, EngineCall.FetchVolumes _ -> Lane.PULLING;
             case EngineCall.Describe _, EngineCall.ListContainers _, EngineCall.FindEnded _,
                     EngineCall.ListVolumes _ -> Lane.MONITORING;
             case EngineCall.Inspect _, EngineCall.Create _, EngineCall.Start _,

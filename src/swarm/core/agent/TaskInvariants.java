@@ -14,8 +14,9 @@ final class TaskInvariants {
         TaskState state = machine.status().state();
         boolean wanted = !machine.forgotten() && !machine.task().shouldStop();
         switch (call) {
-            case EngineCall.EnsureImage _, EngineCall.Create _ -> check(machine,
-                    wanted && state == TaskState.PREPARING, "only a wanted task is prepared");
+            case EngineCall.EnsureImage _, EngineCall.FetchVolumes _, EngineCall.Create _ ->
+                check(machine, wanted && state == TaskState.PREPARING,
+                        "only a wanted task is prepared");
             case EngineCall.Start _ -> {
                 check(machine, wanted && state == TaskState.STARTING, "only a wanted task starts");
                 check(machine, !machine.awaitsManager(), "after a boot, a start needs a manager");

@@ -155,6 +155,7 @@ public final class ApiRouter {
             case "POST services/import" -> ServiceImport.route(request);
             case "GET services/*" -> ServiceApi.inspect(id, request);
             case "POST services/*/update" -> ServiceWrites.update(id, request);
+            case "GET services/*/move" -> SlotApi.progress(id, request);
             case "POST services/*/move" -> SlotApi.move(id, request);
             case "DELETE services/*" -> ServiceWrites.remove(id);
             case "GET services/*/logs" -> TaskApi.logs(false, id, request);

@@ -90,6 +90,7 @@ public record SlotWait(SlotState slot, Task task, Wait reason) {
             case FOR_NODE -> "waits for a suitable node";
             case FOR_HOME -> "waits for the node with its data";
             case FOR_PREPARATION -> "waits for its image and container";
+            case FOR_COPY -> "waits for the copy of its volumes";
             case FOR_RESTART_DELAY -> "waits for its restart delay";
             case FOR_ROLLBACK -> "waits for a rollback";
             case FOR_LOST_NODE -> "waits for a lost node, where it may still run";

@@ -19,6 +19,7 @@ import swarm.json.WriteEmpty;
 /// from which the task was created. `firstVersion` is the version at which the task was created. It
 /// shows which of two tasks is older, because the clocks of leaders differ. `genericResources` are
 /// the names or numbers that the scheduler has chosen on the node for the task's reservations.
+/// `copy` is the data that its node fetches first, if the task was created for `service move`.
 public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt, Instant updatedAt,
         @WriteEmpty SortedMap<String, String> labels, TaskSpec spec,
         @JsonName("ServiceID") ServiceId serviceId, long slot,
@@ -28,7 +29,7 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         Optional<Version> jobIteration, @Internal String serviceName,
         @Internal SortedMap<String, String> serviceLabels,
         @Internal Optional<EndpointSpec> endpoint, @Internal Version specVersion,
-        @Internal Version firstVersion)
+        @Internal Version firstVersion, @Since(13) @Internal Optional<VolumeCopy> copy)
         implements StoredObject {
 
     /// Oldest first. Tasks that the first release stored lack `firstVersion`, and go by time. The
@@ -36,6 +37,19 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
     public static final Comparator<Task> BY_AGE = Comparator
             .comparingLong((Task task) -> task.firstVersion().index())
             .thenComparing(Task::createdAt).thenComparing(Task::id);
+
+    /// A task that fetches no data.
+    public Task(TaskId id, Version version, Instant createdAt, Instant updatedAt,
+            SortedMap<String, String> labels, TaskSpec spec, ServiceId serviceId, long slot,
+            Optional<NodeId> nodeId, TaskStatus status, TaskState desiredState,
+            List<TaskNetwork> networks, List<GenericResource> genericResources,
+            Optional<Version> jobIteration, String serviceName,
+            SortedMap<String, String> serviceLabels, Optional<EndpointSpec> endpoint,
+            Version specVersion, Version firstVersion) {
+        this(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId, status,
+                desiredState, networks, genericResources, jobIteration, serviceName, serviceLabels,
+                endpoint, specVersion, firstVersion, Optional.empty());
+    }
 
     /// A task that has no node yet, and therefore no addresses and no generic resources.
     public Task(TaskId id, Version version, Instant createdAt, Instant updatedAt,
@@ -61,54 +75,54 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
                 status, desiredState, networks, genericResources, jobIteration, serviceName,
                 serviceLabels, endpoint, specVersion,
-                this.version.equals(Version.NONE) ? version : firstVersion);
+                this.version.equals(Version.NONE) ? version : firstVersion, copy);
     }
 
     /// Returns a copy with another observed status.
     public Task withStatus(TaskStatus status) {
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
                 status, desiredState, networks, genericResources, jobIteration, serviceName,
-                serviceLabels, endpoint, specVersion, firstVersion);
+                serviceLabels, endpoint, specVersion, firstVersion, copy);
     }
 
     public Task withSpec(TaskSpec spec) {
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
                 status, desiredState, networks, genericResources, jobIteration, serviceName,
-                serviceLabels, endpoint, specVersion, firstVersion);
+                serviceLabels, endpoint, specVersion, firstVersion, copy);
     }
 
     public Task withLabels(SortedMap<String, String> labels) {
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
                 status, desiredState, networks, genericResources, jobIteration, serviceName,
-                serviceLabels, endpoint, specVersion, firstVersion);
+                serviceLabels, endpoint, specVersion, firstVersion, copy);
     }
 
     /// Returns a copy with another desired state.
     public Task withDesired(TaskState desired) {
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
                 status, desired, networks, genericResources, jobIteration, serviceName,
-                serviceLabels, endpoint, specVersion, firstVersion);
+                serviceLabels, endpoint, specVersion, firstVersion, copy);
     }
 
     /// Returns a copy that is assigned to a node.
     public Task withNode(NodeId node) {
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot,
                 Optional.of(node), status, desiredState, networks, genericResources, jobIteration,
-                serviceName, serviceLabels, endpoint, specVersion, firstVersion);
+                serviceName, serviceLabels, endpoint, specVersion, firstVersion, copy);
     }
 
     /// Returns a copy with addresses on these networks.
     public Task withNetworks(List<TaskNetwork> networks) {
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
                 status, desiredState, networks, genericResources, jobIteration, serviceName,
-                serviceLabels, endpoint, specVersion, firstVersion);
+                serviceLabels, endpoint, specVersion, firstVersion, copy);
     }
 
     /// Returns a copy that has these generic resources of its node.
     public Task withGenericResources(List<GenericResource> genericResources) {
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
                 status, desiredState, networks, genericResources, jobIteration, serviceName,
-                serviceLabels, endpoint, specVersion, firstVersion);
+                serviceLabels, endpoint, specVersion, firstVersion, copy);
     }
 
     /// Returns the secrets and configs that the node must have for this task. Empty if the task is
@@ -122,7 +136,13 @@ public record Task(@JsonName("ID") TaskId id, Version version, Instant createdAt
     public Task withSlot(long slot) {
         return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
                 status, desiredState, networks, genericResources, jobIteration, serviceName,
-                serviceLabels, endpoint, specVersion, firstVersion);
+                serviceLabels, endpoint, specVersion, firstVersion, copy);
+    }
+
+    public Task withCopy(VolumeCopy data) {
+        return new Task(id, version, createdAt, updatedAt, labels, spec, serviceId, slot, nodeId,
+                status, desiredState, networks, genericResources, jobIteration, serviceName,
+                serviceLabels, endpoint, specVersion, firstVersion, Optional.of(data));
     }
 
     /// Returns the observed state.

@@ -244,6 +244,10 @@ public sealed interface AgentMessage {
     @Since(2) record SendImage(String stream, String addr, String image,
             @Since(6) boolean idOnly) implements ToAgent { }
 
+    /// Requests a volume for a move. The node connects to the leader at `addr`, names the stream
+    /// and sends the frames of [RpcRequest.PullVolume].
+    @Since(13) record SendVolume(String stream, String addr, String volume) implements ToAgent { }
+
     /// Requests a connection to the containers of the node's tasks for the manager with this name.
     /// The node connects to the leader at `addr`, names the stream and serves one HTTP request.
     @Since(3) record ServeContainer(String stream, String addr, String manager)

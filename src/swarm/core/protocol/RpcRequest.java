@@ -6,6 +6,7 @@ import swarm.core.api.Route;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.TaskId;
 import swarm.json.JsonException;
 import swarm.json.JsonName;
 import swarm.json.JsonView;
@@ -85,6 +86,12 @@ public sealed interface RpcRequest {
     /// parts of a tar file as `docker save` writes it, until the goodbye.
     @Since(2)
     record PullImage(String image) implements RpcRequest { }
+
+    /// Gets a volume for a task of this node from the slot's home. A reply of 425 means that the
+    /// old task has yet to end. After a reply of 200 the link carries the frames of
+    /// [swarm.io.engine.docker.VolumeFrames], until the goodbye.
+    @Since(13)
+    record PullVolume(TaskId task, String volume) implements RpcRequest { }
 
     /// Asks which of the managers' images a task's image without a digest stands for. A reply of
     /// 200 has its `Id`, which the node may then use as the digest in `PullImage`, the `Manager`

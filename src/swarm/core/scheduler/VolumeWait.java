@@ -36,7 +36,7 @@ record VolumeWait(VolumeChoice choice, View view) {
         String toUse = node.spec().availability() == Node.Availability.ACTIVE ? problem.remedy()
                 : "Run `swarm node update --availability active " + view.nameOrId(node) + "`.";
         return problem.withRemedy(
-                toUse + " " + Phrases.waysOut(SlotRecord.name(task), other));
+                toUse + " " + Phrases.waysOut(SlotRecord.name(task), other, false));
     }
 
     /// A task that may be a second server has found its volume in use.

@@ -27,7 +27,8 @@ public final class NoEngine implements Engine {
             case EngineCall.ListVolumes _ -> new EngineAnswer.Done();
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds(), false);
             case EngineCall.Inspect _, EngineCall.EnsureImage _, EngineCall.Create _,
-                    EngineCall.Start _, EngineCall.Stop _, EngineCall.Remove _ ->
+                    EngineCall.FetchVolumes _, EngineCall.Start _, EngineCall.Stop _,
+                    EngineCall.Remove _ ->
                 new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, NONE);
         };
     }

@@ -49,7 +49,7 @@ public final class AccessRules {
         LEAVE,
         /// Send the output of the node's tasks or an image, which the manager has requested.
         PUBLISH_LOGS,
-        /// Get the image of one of the node's tasks from another node.
+        /// Get the image or a moved volume of one of the node's tasks from another node.
         PULL_IMAGE,
         /// Get an address on a network for a container of the node.
         ATTACH,

@@ -6,6 +6,7 @@ import swarm.core.agent.ContainerLabels;
 import swarm.core.protocol.AgentMessage;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.io.engine.docker.DockerImages;
+import swarm.io.engine.docker.VolumeSender;
 import swarm.io.transport.LinkStream;
 import swarm.io.transport.StreamSender;
 import swarm.io.wire.Dialer;
@@ -16,14 +17,16 @@ import swarm.node.logs.TaskLogs;
 import swarm.node.membership.LocalNode;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
+import swarm.node.volumes.VolumeReceiver;
 
-/// A node's end of the streams between nodes. On a manager's order it sends the output of tasks or
-/// an image, or serves a container. It also lets the engine fetch images from other nodes.
+/// A node's end of the streams between nodes. On a manager's order it sends the output of tasks, an
+/// image or a volume, or serves a container. It also lets the engine fetch images and volumes.
 public final class NodeStreams implements AutoCloseable {
     private final StreamSender streams;
     private final TaskLogs logs;
     private final ImageSender images;
     private final ContainerServer containers;
+    private final Optional<DockerEngine> docker;
 
     public NodeStreams(LocalNode self) {
         NodeContext host = self.host;
@@ -31,11 +34,14 @@ public final class NodeStreams implements AutoCloseable {
         Supplier<Dialer> dialer = () -> state.own(self.credentials.dialer());
         streams = new StreamSender(dialer, host.log());
         logs = new TaskLogs(state.node(), host.engine(), streams);
-        Optional<DockerImages> store = DockerEngine.of(host.engine()).map(DockerEngine::images);
+        docker = DockerEngine.of(host.engine());
+        docker.ifPresent(its ->
+                its.fetches().from(new VolumeReceiver(dialer, self.addresses::addresses)));
+        Optional<DockerImages> store = docker.map(DockerEngine::images);
         store.ifPresent(its -> its.from(new ImageReceiver(dialer, self.addresses::addresses, its)));
         images = new ImageSender(store, streams, host.log());
         String owner = ContainerLabels.of(state.cluster(), state.node());
-        containers = new ContainerServer(DockerEngine.of(host.engine()), container ->
+        containers = new ContainerServer(docker, container ->
                 owner.equals(container.labels().get(ContainerLabels.LABEL)), host.log()::info);
     }
 
@@ -46,6 +52,15 @@ public final class NodeStreams implements AutoCloseable {
     /// Sends an image, or calls `missing` if this node does not have it.
     public void send(AgentMessage.SendImage order, Runnable missing) {
         images.send(order, missing);
+    }
+
+    /// Sends a volume. A node without a Docker engine has none.
+    public void send(AgentMessage.SendVolume order) {
+        streams.execute(() -> streams.deliver(order.addr(), order.stream(), link -> {
+            if (docker.isPresent()) {
+                new VolumeSender(docker.get().api()).send(order.volume(), link::send);
+            }
+        }));
     }
 
     public void serve(AgentMessage.ServeContainer order) {

@@ -4,5 +4,5 @@
 /// them.
 ///
 /// Start with [swarm.node.images.ImageResolver].
-/// Next: `node.exec`.
+/// Next: `node.volumes`.
 package swarm.node.images;

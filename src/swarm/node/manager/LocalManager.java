@@ -25,6 +25,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.RpcReply;
+import swarm.core.protocol.RpcRequest;
 import swarm.core.raft.MemberId;
 import swarm.core.store.View;
 import swarm.http.HttpException;
@@ -52,6 +53,7 @@ import swarm.node.membership.LocalNode;
 import swarm.node.membership.NodeContext;
 import swarm.node.membership.NodeState;
 import swarm.node.membership.RpcDecision;
+import swarm.node.volumes.VolumeForwarder;
 import swarm.runtime.EventLog;
 import swarm.runtime.Mailbox;
 import swarm.runtime.NodeTimeouts;
@@ -432,6 +434,14 @@ public final class LocalManager implements AutoCloseable {
         ManagerOutput.Reply latest = read(deadline());
         return latest instanceof ManagerOutput.ReadView now
                 ? images.serve(now.view(), link, image) : RpcDecision.reply(latest);
+    }
+
+    /// Sends a node a volume for its task, if this manager leads.
+    RpcReply volume(Link link, RpcRequest.PullVolume pull) throws IOException {
+        ManagerOutput.Reply latest = read(deadline());
+        return latest instanceof ManagerOutput.ReadView now
+                ? new VolumeForwarder(streams, this::view).serve(now.view(), link, pull)
+                : RpcDecision.reply(latest);
     }
 
     /// Answers which image a name stands for, if this manager leads.

@@ -54,7 +54,7 @@ public sealed interface RpcDecision {
                 AccessRules.refusal(AccessRules.Operation.FORWARD, peerStatus);
             case RpcRequest.DeliverStream _ ->
                 AccessRules.refusal(AccessRules.Operation.PUBLISH_LOGS, peerStatus);
-            case RpcRequest.PullImage _, RpcRequest.FindImage _ ->
+            case RpcRequest.PullImage _, RpcRequest.FindImage _, RpcRequest.PullVolume _ ->
                 AccessRules.refusal(AccessRules.Operation.PULL_IMAGE, peerStatus);
             case RpcRequest.AttachContainer _, RpcRequest.DetachContainers _,
                     RpcRequest.UpdateContainers _ ->

@@ -132,9 +132,9 @@ public final class DockerApi {
     }
 
     /// Sends a tar file that arrives in parts.
-    ClientResponse send(Timeouts patience, String target, HttpClient.Parts tar)
+    ClientResponse send(Timeouts patience, String method, String target, HttpClient.Parts tar)
             throws IOException {
-        return new HttpClient(endpoint, patience, 0).send(new Request("POST", version() + target,
+        return new HttpClient(endpoint, patience, 0).send(new Request(method, version() + target,
                 Headers.of("Content-Type", "application/x-tar")), tar);
     }
 

@@ -130,6 +130,8 @@ public final class ProcessEngine implements Engine {
                 case EngineCall.ListContainers list -> list(list);
                 case EngineCall.FindEnded _ -> new EngineAnswer.Ended(List.of(), false);
                 case EngineCall.EnsureImage _ -> new EngineAnswer.Done();
+                case EngineCall.FetchVolumes _ -> new EngineAnswer.Failed(
+                        EngineAnswer.Cause.REFUSED, "only a Docker engine has volumes");
                 case EngineCall.Create create -> create(create.request());
                 case EngineCall.Inspect inspect -> with(inspect.container(),
                         task -> new EngineAnswer.Inspected(task.inspect()));

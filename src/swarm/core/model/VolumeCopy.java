@@ -1,0 +1,60 @@
+package swarm.core.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The data that a task of `service move` needs before its container is created.
+///
+/// - `source`: the name of the node that has the data, for messages.
+/// - `volumes`: those to copy, unless the task's node has files in them already.
+/// - `places`: the mounts that are not copied, and must not be empty. They are paths of the host,
+///   and volumes with options, whose files outlive them.
+public record VolumeCopy(String source, List<Item> volumes, List<Mount> places) {
+    /// A volume by its names on both nodes, which a template can make differ. `stale` is set if the
+    /// task's node has a copy of it that lacks data, see [Volume].
+    public record Item(String from, String to, SortedMap<String, String> labels, boolean stale) { }
+
+    /// Returns what these mounts need. `before` has the same mounts on the source.
+    public static VolumeCopy of(String source, List<Mount> before, List<Mount> mounts) {
+        TreeMap<String, Item> volumes = new TreeMap<>();
+        List<Mount> places = new ArrayList<>();
+        for (int i = 0; i < mounts.size(); i++) {
+            Mount mount = mounts.get(i);
+            Optional<Mount.VolumeOptions> volume = mount.volumeOptions();
+            SortedMap<String, String> options = volume.flatMap(Mount.VolumeOptions::driverConfig)
+                    .map(Mount.DriverConfig::options).orElseGet(TreeMap::new);
+            boolean isInMemory = "tmpfs".equals(options.get("type"));
+            if (mount.isNamedLocalVolume() && options.isEmpty()) {
+                volumes.putIfAbsent(mount.source(), new Item(before.get(i).source(), mount.source(),
+                        volume.map(Mount.VolumeOptions::labels).orElseGet(TreeMap::new), false));
+            } else if (mount.storage() == Storage.LOCAL && !isInMemory) {
+                places.add(mount);
+            }
+        }
+        return new VolumeCopy(source, List.copyOf(volumes.values()), places);
+    }
+
+    public boolean isEmpty() {
+        return volumes.isEmpty() && places.isEmpty();
+    }
+
+    /// Returns a place for messages: `path /srv`.
+    public static String describe(Mount place) {
+        return place.writtenPath().map(path -> "path " + path).orElse("volume " + place.source());
+    }
+
+    /// Returns why a node's stale copy prevents a move there, with the remedies.
+    public static String oldCopy(String volume) {
+        return "that node has an old copy of volume " + volume + ". To delete it, run "
+                + removal(volume) + " there. To return to that old data, add --no-copy";
+    }
+
+    /// Returns the command that deletes a volume. The containers of ended tasks prevent that.
+    public static String removal(String volume) {
+        return "`docker ps -aqf volume=" + volume + " | xargs -r docker rm && docker volume rm "
+                + volume + "`";
+    }
+}

@@ -1,0 +1,236 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.model.Ids;
+import swarm.core.model.Mount;
+import swarm.core.model.Volume;
+import swarm.http.Request;
+import swarm.json.Json;
+
+/// The volumes that this node has made for a move, until a task starts on them. Each has the id of
+/// the move's task as a label, and an empty file in `dir` has the state of them all:
+///
+/// ```text
+/// file         the volumes                 they are
+/// ID.partial   may lack files              deleted, unless they are being written
+/// ID.whole     have all files, on disk     replaced by a later move: this one may have been undone
+/// none         were started on             the user's, like any other
+/// ```
+///
+/// Invariants: the file is durable before the first volume exists. A volume with a file is not
+/// reported, and no container starts on a partial one. A file is used because a label cannot
+/// change, and a prune would remove a container or a further volume.
+final class CopiedVolumes {
+    static final String UNFINISHED = "one of its volumes is an unfinished copy of `swarm service "
+            + "move`, which is still being written or cannot be removed";
+    private static final String PARTIAL = ".partial";
+    private static final String WHOLE = ".whole";
+
+    private final DockerApi api;
+    private final Path dir;
+    private final Runnable onChange;
+    /// The tasks whose partial volumes a thread writes or deletes. No other touches them.
+    private final Set<String> claimed = ConcurrentHashMap.newKeySet();
+
+    /// `onChange` is called when volumes become the user's, for which the engine has no event.
+    CopiedVolumes(DockerApi api, Path dir, Runnable onChange) {
+        this.api = api;
+        this.dir = dir;
+        this.onChange = onChange;
+    }
+
+    /// Returns whether the caller now has a task's partial volumes to itself.
+    boolean claim(String task) {
+        return claimed.add(task);
+    }
+
+    void release(String task) {
+        claimed.remove(task);
+    }
+
+    /// Returns whether a volume, as the engine describes it, is a whole copy that no task has had.
+    boolean isUnused(Json.Obj volume) {
+        return has(taskOf(volume), WHOLE);
+    }
+
+    boolean isPartial(Json.Obj volume) {
+        return has(taskOf(volume), PARTIAL);
+    }
+
+    boolean isWhole(String task) {
+        return has(task, WHOLE);
+    }
+
+    /// Creates a volume that counts as partial. The caller has the claim.
+    Json.Obj create(String task, String name, SortedMap<String, String> labels) throws IOException {
+        Files.createDirectories(dir);
+        Files.write(file(task, PARTIAL), new byte[0]);
+        force(dir);
+        force(dir.getParent());
+        Json.Obj all = Json.obj();
+        for (String key : labels.keySet()) {
+            all = all.with(key, labels.get(key));
+        }
+        Json.Obj made = api.post(VolumeHolder.SLOW, "/volumes/create", Json.obj().with("Name", name)
+                .with("Labels", all.with(VolumeHolder.LABEL, task))).expect(201).object("Name");
+        requireOwn(task, name);
+        return made;
+    }
+
+    /// Throws unless the volume is the one that was created for the task.
+    void requireOwn(String task, String name) throws IOException {
+        if (!VolumeHolder.volume(api, name).map(CopiedVolumes::taskOf).equals(Optional.of(task))) {
+            throw new IOException("another program has made or removed the volume meanwhile");
+        }
+    }
+
+    /// Records that all volumes of a task are on the disk. The caller has the claim.
+    void complete(String task) throws IOException {
+        if (has(task, PARTIAL)) {
+            Files.move(file(task, PARTIAL), file(task, WHOLE), StandardCopyOption.ATOMIC_MOVE);
+            force(dir);
+        }
+    }
+
+    /// Deletes the volumes of a task on which nothing has started. The caller has the claim.
+    void discard(String task) throws IOException {
+        if (has(task, PARTIAL) || has(task, WHOLE)) {
+            for (String name : volumesOf(task)) {
+                remove(name);
+            }
+            Files.deleteIfExists(file(task, PARTIAL));
+            Files.deleteIfExists(file(task, WHOLE));
+        }
+    }
+
+    /// Removes a volume, with the holders and the ended tasks that would prevent it.
+    void remove(String name) throws IOException {
+        for (Json.Obj user : VolumeHolder.users(api, name, true)) {
+            Json.Obj labels = user.obj("Labels");
+            if (labels.find(VolumeHolder.LABEL).isPresent()
+                    || user.texts("Names").contains("/" + labels.str(Container.TASK_NAME))) {
+                api.call(VolumeHolder.SLOW, "DELETE", "/containers/" + user.str("Id"));
+            }
+        }
+        api.call(VolumeHolder.SLOW, "DELETE", "/volumes/" + Request.escaped(name)).expect(204, 404);
+    }
+
+    /// Returns a list of volumes without those that have a file. Also deletes what a crash or a
+    /// failure has left.
+    EngineAnswer finishedOf(EngineAnswer listed) throws IOException {
+        if (!(listed instanceof EngineAnswer.Volumes(var all))) {
+            return listed;
+        }
+        TreeMap<String, Volume.Driver> finished = new TreeMap<>(all);
+        for (String task : tasks()) {
+            volumesOf(task).forEach(finished::remove);
+            sweep(task);
+        }
+        return new EngineAnswer.Volumes(finished);
+    }
+
+    /// Deletes the partial volumes among the mounts of a new container. Returns the refusal of that
+    /// container if one is left.
+    Optional<EngineAnswer> clearFor(List<Mount> mounts) throws IOException {
+        for (String task : tasksWith(mounts.stream().map(Mount::source).toList())) {
+            sweep(task);
+            if (has(task, PARTIAL)) {
+                return Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, UNFINISHED));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Makes the copies that a container is about to start on the user's. Returns false if one of
+    /// them is partial.
+    boolean adopt(String container) throws IOException {
+        if (tasks().isEmpty()) {
+            return true;
+        }
+        List<String> tasks = tasksWith(api.ask("/containers/" + Request.escaped(container)
+                + "/json").expect(200, 404).found().asObj().arr("Mounts").stream()
+                .map(mount -> mount.asObj().str("Name")).toList());
+        if (tasks.stream().anyMatch(task -> has(task, PARTIAL))) {
+            return false;
+        }
+        for (String task : tasks) {
+            Files.deleteIfExists(file(task, WHOLE));
+            force(dir);
+            onChange.run();
+        }
+        return true;
+    }
+
+    private void sweep(String task) {
+        if (!claim(task)) {
+            return;
+        }
+        try {
+            if (has(task, PARTIAL) || volumesOf(task).isEmpty()) {
+                discard(task);
+            }
+        } catch (IOException stays) {
+            // The file stays too, so the volumes are not used, and the next list tries again.
+        } finally {
+            release(task);
+        }
+    }
+
+    private List<String> tasksWith(List<String> volumes) throws IOException {
+        TreeMap<String, Boolean> found = new TreeMap<>();
+        for (String task : volumes.isEmpty() ? List.<String>of() : tasks()) {
+            found.put(task, volumesOf(task).stream().anyMatch(volumes::contains));
+        }
+        return found.keySet().stream().filter(found::get).toList();
+    }
+
+    private List<String> tasks() throws IOException {
+        if (!Files.isDirectory(dir)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(dir)) {
+            return files.map(file -> file.getFileName().toString().split("\\.")[0])
+                    .filter(Ids::isId).toList();
+        }
+    }
+
+    private List<String> volumesOf(String task) throws IOException {
+        String filters =
+                Json.obj().with("label", Json.arr(List.of(VolumeHolder.LABEL + "=" + task))).text();
+        return api.call(VolumeHolder.SLOW, "GET", "/volumes?filters=" + Request.escaped(filters))
+                .expect(200).json().asObj().arr("Volumes").stream().map(Json::asObj)
+                .filter(volume -> taskOf(volume).equals(task)).map(volume -> volume.str("Name"))
+                .toList();
+    }
+
+    private static String taskOf(Json.Obj volume) {
+        return volume.obj("Labels").str(VolumeHolder.LABEL);
+    }
+
+    private boolean has(String task, String state) {
+        return Ids.isId(task) && Files.exists(file(task, state));
+    }
+
+    private Path file(String task, String state) {
+        return dir.resolve(task + state);
+    }
+
+    private static void force(Path directory) throws IOException {
+        try (FileChannel entries = FileChannel.open(directory)) {
+            entries.force(true);
+        }
+    }
+}

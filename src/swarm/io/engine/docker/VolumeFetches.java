@@ -1,0 +1,61 @@
+package swarm.io.engine.docker;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
+import swarm.core.model.TaskId;
+import swarm.http.HttpClient;
+import swarm.runtime.IoConsumer;
+
+/// The [VolumeFetch]es in progress. As with a pull, the agent repeats its call until the result is
+/// there, and a fetch that it no longer asks for ends.
+public final class VolumeFetches {
+    /// The way to the volumes of other nodes.
+    @FunctionalInterface
+    public interface Leader {
+        /// Passes the [VolumeFrames] of a task's volume to `reader`. Returns false if the old task
+        /// has yet to end.
+        ///
+        /// @throws IOException if the leader refuses, or the reader fails
+        boolean pull(TaskId task, String volume, IoConsumer<HttpClient.Parts> reader)
+                throws IOException;
+    }
+
+    private final DockerApi api;
+    private final CopiedVolumes copies;
+    /// A fetch is removed when its result was returned, or when it is abandoned.
+    private final Map<TaskId, VolumeFetch> fetches = new ConcurrentHashMap<>();
+    /// Empty until the node is in a swarm. Set by any thread.
+    private volatile Optional<Leader> leader = Optional.empty();
+
+    VolumeFetches(DockerApi api, CopiedVolumes copies) {
+        this.api = api;
+        this.copies = copies;
+    }
+
+    public void from(Leader next) {
+        leader = Optional.of(next);
+    }
+
+    EngineAnswer ensure(EngineCall.FetchVolumes call) throws IOException {
+        Leader source = leader.orElseThrow(() -> new IOException("this node has no leader yet"));
+        VolumeFetch fetch = fetches.computeIfAbsent(call.task(),
+                _ -> new VolumeFetch(call, api, copies, source).start());
+        EngineAnswer answer = fetch.await();
+        if (!(answer instanceof EngineAnswer.InProgress)) {
+            fetches.remove(call.task(), fetch);
+        }
+        return answer;
+    }
+
+    void sweep() {
+        fetches.values().removeIf(VolumeFetch::isAbandoned);
+    }
+
+    void close() {
+        fetches.values().forEach(VolumeFetch::abandon);
+    }
+}
