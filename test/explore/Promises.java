@@ -318,6 +318,7 @@ final class Promises {
             case FOR_NODE -> candidate.node() == null;
             case FOR_HOME -> candidate.node() == null && policy.hasHome();
             case FOR_PREPARATION -> candidate.is(Stage.PREPARING);
+            case FOR_COPY -> candidate.is(Stage.RECEIVING);
             case FOR_RESTART_DELAY -> ledger.delayed && !candidate.isNew();
             case FOR_ROLLBACK -> world.held && !candidate.isNew();
             case FOR_LOST_NODE -> world.states.contains(NodeState.DOWN)

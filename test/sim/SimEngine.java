@@ -86,6 +86,9 @@ public final class SimEngine {
     /// The services whose containers cannot be created here, as if a bind source were missing.
     public final TreeSet<String> refused = new TreeSet<>();
 
+    /// Takes the next step of a move's copy. In most worlds there is nothing to copy.
+    public Function<EngineCall.FetchVolumes, EngineAnswer> fetcher = _ -> new EngineAnswer.Done();
+
     public SimEngine(RandomGenerator random) {
         this.random = random;
     }
@@ -103,7 +106,7 @@ public final class SimEngine {
             inProgress.add(callId);
             inProgressMax = Math.max(inProgressMax, inProgress.size());
         }
-        long delay = 1 + random.nextLong(20);
+        long delay = 1 + random.nextLong(call instanceof EngineCall.FetchVolumes ? 2_000 : 20);
         int fate = lossy == 0 ? 2 : random.nextInt(lossy);
         if (now < downUntil) {
             scheduled.add(hanging ? Math.min(now + 2 * TIMEOUT_MS, downUntil) : now + 5,
@@ -402,7 +405,7 @@ public final class SimEngine {
             case EngineCall.Inspect inspect -> withContainer(inspect.container(),
                     container -> new EngineAnswer.Inspected(container.inspected()));
             case EngineCall.EnsureImage image -> pull(image.image());
-            case EngineCall.FetchVolumes _ -> new EngineAnswer.Done();
+            case EngineCall.FetchVolumes fetch -> fetcher.apply(fetch);
             case EngineCall.Create create -> create(create.request());
             case EngineCall.Start start ->
                 withContainer(start.container(), container -> start(container, now));

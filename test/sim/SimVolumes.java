@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall.ContainerRequest;
 import swarm.core.model.Mount;
@@ -22,6 +23,8 @@ public final class SimVolumes {
 
     /// The named volumes that the engine has created.
     private final SortedMap<String, Volume.Driver> created = new TreeMap<>();
+    /// The copies of a move on which no container has started. They are not listed.
+    public final TreeSet<String> unused = new TreeSet<>();
     private final Runnable onChange;
 
     /// `onChange` runs when a named volume is created or removed.
@@ -30,7 +33,9 @@ public final class SimVolumes {
     }
 
     SortedMap<String, Volume.Driver> listed() {
-        return new TreeMap<>(created);
+        TreeMap<String, Volume.Driver> listed = new TreeMap<>(created);
+        unused.forEach(listed::remove);
+        return listed;
     }
 
     /// Creates a volume, unless one has its name.
@@ -42,6 +47,7 @@ public final class SimVolumes {
 
     public void remove(String name) {
         created.remove(name);
+        unused.remove(name);
         wrote.remove(name);
         onChange.run();
     }
@@ -75,6 +81,9 @@ public final class SimVolumes {
     void onStart(ContainerRequest request, long now) {
         Writer writer = new Writer(request.name(),
                 new TaskId(request.labels().getOrDefault(Container.TASK, "")), now);
+        if (unused.removeAll(request.spec().mounts().stream().map(Mount::source).toList())) {
+            onChange.run();
+        }
         for (String volume : writable(request)) {
             wrote.computeIfAbsent(volume, _ -> new ArrayList<>()).add(writer);
             writing.computeIfAbsent(volume, _ -> new ArrayList<>()).add(writer);

@@ -2,6 +2,7 @@ package sim.oracles;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import sim.SimHost;
@@ -123,6 +124,16 @@ public final class RowsOracle {
     public void write(SimHost host, String volume) {
         newest.put(directory(host, volume), ++rows);
         lastWritten.put(volume, rows);
+    }
+
+    /// Returns the newest row in a directory; empty if it has none.
+    public Optional<Integer> newestRow(SimHost host, String volume) {
+        return Optional.ofNullable(newest.get(directory(host, volume)));
+    }
+
+    /// Gives a directory the rows up to this one.
+    public void onCopied(SimHost host, String volume, Optional<Integer> row) {
+        newest.compute(directory(host, volume), (_, _) -> row.orElse(null));
     }
 
     public void onRemoved(SimHost host, String volume) {

@@ -319,7 +319,7 @@ final class ServiceOperations {
         slot.settleOn(to);
         // Clients count the slots of a job from 0.
         long number = slot.number() - (slot.service.job() ? 1 : 0);
-        operator.ask("POST", slot.service.path() + "/move?slot=" + number + "&node="
+        operator.ask("POST", slot.service.path() + "/move?copy=0&slot=" + number + "&node="
                 + to.node.text(), Json.obj());
     }
 

@@ -30,13 +30,13 @@ final class VolumeOperations {
 
     enum Kind {
         BACKUP, RENAME, RENAME_WITHOUT_PRUNE, CHANGE_VOLUME, READ_ONLY, CHANGE_MODE, REDEPLOY,
-        REMOVE_VOLUMES, REBALANCE, MOVE, FAILED_MOVE, DRAIN, HOST_AWAY, RESTORE, UPDATE,
-        RENAME_SHARDS, SCALE_SHARDS, STRAY_COPY, COMMON_LOGS, APP_AND_WORKER;
+        REMOVE_VOLUMES, REBALANCE, MOVE, MOVE_TWICE, MOVE_BY_HAND, FAILED_MOVE, DRAIN, HOST_AWAY,
+        RESTORE, UPDATE, RENAME_SHARDS, SCALE_SHARDS, STRAY_COPY, COMMON_LOGS, APP_AND_WORKER;
 
         /// Whether the operator may have to act, before all programs run with their rows.
         boolean needsRemedy(boolean labelled) {
             boolean leavesHost = this == DRAIN || this == HOST_AWAY;
-            return this == MOVE || (labelled ? leavesHost : this == RENAME_WITHOUT_PRUNE);
+            return this == MOVE_BY_HAND || (labelled ? leavesHost : this == RENAME_WITHOUT_PRUNE);
         }
     }
 
@@ -100,7 +100,9 @@ final class VolumeOperations {
             case REMOVE_VOLUMES -> removeVolumes();
             case REBALANCE -> operator.ask("POST", "/swarm/rebalance",
                     operator.read("/swarm/rebalance/plan").asObj());
-            case MOVE -> moveWithRows();
+            case MOVE -> move(1);
+            case MOVE_TWICE -> move(2);
+            case MOVE_BY_HAND -> moveWithRows();
             case FAILED_MOVE -> failToMove();
             case DRAIN -> drain(hostToLeave());
             case HOST_AWAY -> keepAway(hostToLeave());
@@ -266,13 +268,29 @@ final class VolumeOperations {
         world.oracle.onRemoved(host, volume);
     }
 
-    /// Follows the guide: stop the database, copy its volume, move it, and start it.
+    /// The web server has the volume too, so it is stopped first. A second move may find what the
+    /// first one has left.
+    private void move(int times) {
+        update(web().with("Mode", Users.replicas(0)));
+        for (int i = 0; i < times; i++) {
+            world.settle();
+            world.oracle.writeRows();
+            SimHost home = new MoveOperation(world, random, db, databaseHost(), otherHost())
+                    .perform(volumesWith(VOLUME));
+            world.settle();
+            world.settle();
+            Violation.unless(databaseHost() == home, db + " is not at its home");
+        }
+        update(web());
+    }
+
+    /// The operator stops the database, copies its volume, moves it, and starts it.
     private void moveWithRows() {
         SimHost to = otherHost();
         update(database(VOLUME, false).with("Mode", Users.replicas(0)));
         world.settle();
         volumesWith(VOLUME).forEach(volume -> fill(to, volume));
-        operator.ask("POST", movePath(to), Json.obj());
+        operator.ask("POST", movePath(to) + "&copy=0", Json.obj());
         update(database(VOLUME, false));
     }
 

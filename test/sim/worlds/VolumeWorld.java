@@ -27,6 +27,7 @@ public final class VolumeWorld {
     final ClusterWorld cluster;
     final Operator operator;
     final RowsOracle oracle;
+    final SimCopies copies;
     /// Whether the database has the label `swarm.data=local`.
     final boolean labelled;
     private final SplittableRandom random;
@@ -47,6 +48,8 @@ public final class VolumeWorld {
         }
         operator = new Operator(cluster);
         oracle = new RowsOracle(cluster.hosts());
+        copies = new SimCopies(cluster, oracle);
+        cluster.hosts().forEach(host -> host.engine.fetcher = call -> copies.fetch(host, call));
         story = new Story(cluster);
         operations = new VolumeOperations(this, random);
         cluster.onEngineRun = oracle::observe;
@@ -128,12 +131,13 @@ public final class VolumeWorld {
         }
         Matcher commands = COMMAND.matcher(notice.remedy.split("To stay|If both")[0]);
         while (commands.find()) {
-            String[] words = commands.group(1).split("[ .]");
+            String[] words = commands.group(1).replace("--no-copy ", "").split("[ .]");
+            String copy = commands.group(1).contains("--no-copy") ? "&copy=0" : "";
             switch (words[0]) {
                 case "rm" -> operations.remove(words[1]);
                 case "update" -> operations.force(words[2]);
                 default -> operator.ask("POST", "/services/" + words[1] + "/move?slot=" + words[2]
-                        + "&node=" + words[3], Json.obj());
+                        + "&node=" + words[3] + copy, Json.obj());
             }
         }
     }

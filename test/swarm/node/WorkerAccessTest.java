@@ -20,6 +20,7 @@ import swarm.ca.SigningKey;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.Messages;
 import swarm.core.model.Node;
+import swarm.core.model.TaskId;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.io.wire.Protocol;
@@ -107,6 +108,11 @@ class WorkerAccessTest {
         String reason = "no task of this node has the image private";
         assertRefused(reason, new RpcRequest.FindImage("private"));
         assertRefused(reason, new RpcRequest.PullImage("private"));
+    }
+
+    @Test void workerGetsNoVolumeWithoutAMove() throws IOException {
+        assertRefused("no move brings volume rows to this node",
+                new RpcRequest.PullVolume(new TaskId("task"), "rows"));
     }
 
     @Test void workersOwnDaemonAnswersNoRequestAboutTheSwarm() throws IOException {

@@ -17,6 +17,7 @@ import swarm.core.model.Epoch;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
+import swarm.core.model.Problem;
 import swarm.core.model.Resources;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
@@ -282,8 +283,10 @@ public final class LeaderFixture {
         Task current = current(task);
         TaskStatus status = state != TaskState.RUNNING ? current.status()
                 : current.status().withContainer(new TaskStatus.ContainerStatus("c", 1, 0));
+        status = status.withState(wallClock(), state, "").withAppliedAt(wallClock());
+        boolean hasCopied = state == TaskState.READY && current.copy().isPresent();
         write(new Change.Update(current.withStatus(
-                status.withState(wallClock(), state, "").withAppliedAt(wallClock()))));
+                hasCopied ? status.withProblem(Problem.Kind.COPIED.of("")) : status)));
     }
 
     /// Lets the agents of all reachable nodes bring their tasks to the desired state.

@@ -1,0 +1,151 @@
+package e2e.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// `service move` between real engines. Each service begins on host 1, a worker, and goes to host
+/// 2, another worker that accepts no connection.
+class VolumeCopySoak {
+    private static final String LIST = "cd /d; stat -c '%n %a %u %g %h %F' . $(find . | sort); "
+            + "find . -type f | sort | xargs -r md5sum";
+
+    private static TestCluster cluster;
+
+    @BeforeAll static void start() throws IOException {
+        cluster = TestCluster.onEngines(1, 2);
+        cluster.unhurried();
+        cluster.net().blockIncomingConnections(1);
+        cluster.net().blockIncomingConnections(2);
+    }
+
+    @AfterAll static void stop() throws IOException {
+        cluster.close();
+    }
+
+    private static CommandResult swarm(String line) throws IOException {
+        return cluster.node(0).swarm(line.split(" "));
+    }
+
+    private static CommandResult move(String flags, String name, int host) throws IOException {
+        return swarm("service move " + flags + name + ".1 " + cluster.id(host));
+    }
+
+    private static String inside(int host, String name, String script) throws IOException {
+        return cluster.engine(host)
+                .docker("exec", cluster.engine(host).container(name), "sh", "-ec", script).ok()
+                .text();
+    }
+
+    /// Creates a service with a volume of its name, and returns the list of its files.
+    private static String create(String name, String flags, String fill) throws IOException {
+        String constraint = "node.id==" + cluster.id(1);
+        swarm("service create -q --no-resolve-image --update-monitor 1ms --stop-signal KILL "
+                + "--constraint " + constraint + " --mount dst=/d,src=" + name + flags + " --name "
+                + name + " busybox:lab sleep 1d").ok();
+        swarm("service update -q --constraint-rm " + constraint + " " + name).ok();
+        return inside(1, name, "cd /d; " + fill + "; " + LIST);
+    }
+
+    private static boolean hasVolume(int host, String name) throws IOException {
+        return cluster.engine(host).docker("volume", "inspect", name).status() == 0;
+    }
+
+    private static void awaitRunning(int host, String name) throws IOException {
+        Lab.await(name + " runs", () -> !cluster.engine(host)
+                .docker("ps", "-qf", "name=^" + name).ok().text().isEmpty());
+    }
+
+    @Test void filesArriveAndTheOldCopyIsRefusedUntilItIsDeleted() throws IOException {
+        String files = create("db", "", "echo one >a; ln a b; ln -s /etc c; mkfifo p; "
+                + "chown 12:34 . a; chmod 4750 a; chmod 700 .");
+        move("", "db", 2).ok();
+        assertEquals(files, inside(2, "db", LIST));
+        String newer = inside(2, "db", "echo two >/d/a; " + LIST);
+        String running = cluster.engine(2).container("db");
+        String refusal = move("-d ", "db", 1).err();
+        assertTrue(refusal.contains("has an old copy of volume db"), refusal);
+        assertEquals(running, cluster.engine(2).container("db"));
+        CommandResult.run(Map.of("DOCKER_HOST", cluster.engine(1).host()),
+                List.of("sh", "-ec", refusal.split("`")[1])).ok();
+        cluster.engine(1).docker("volume", "create", "db").ok();
+        move("", "db", 1).ok();
+        assertEquals(newer, inside(1, "db", LIST));
+    }
+
+    @Test void otherCopyIsNotOverwritten() throws IOException {
+        create("kept", "", "echo source >a");
+        cluster.engine(2).docker("run", "--rm", "-v", "kept:/d", "busybox:lab", "sh", "-c",
+                "echo target >/d/b").ok();
+        move("", "kept", 2).ok();
+        assertEquals("target", inside(2, "kept", "cat /d/*"));
+    }
+
+    @Test void emptyPathIsRefusedBeforeTheTaskStops() throws IOException {
+        Path dir = Files.createDirectory(cluster.node(2).dir().resolve("bound"));
+        create("bound", " --mount type=bind,dst=/b,src=" + dir, "echo one >a");
+        String running = cluster.engine(1).container("bound");
+        assertTrue(move("", "bound", 2).err().contains("is not copied, and is empty there"));
+        assertEquals(running, cluster.engine(1).container("bound"));
+        Files.writeString(dir.resolve("file"), "");
+        move("", "bound", 2).ok();
+        assertEquals("one", inside(2, "bound", "cat /d/a"));
+    }
+
+    @Test void readerThatIsNotATaskUndoesTheMove() throws IOException {
+        create("read", "", "echo one >a");
+        cluster.engine(1).docker("run", "-d", "--name", "outsider", "-v", "read:/d:ro",
+                "busybox:lab", "sleep", "1d").ok();
+        String refusal = move("", "read", 2).err();
+        assertTrue(refusal.contains("container outsider has the volume"), refusal);
+        awaitRunning(1, "read");
+        assertFalse(hasVolume(2, "read"));
+    }
+
+    @Test void daemonThatDiesDuringTheCopyLeavesNoPartOfIt() throws IOException {
+        String files = create("cut", "", "head -c 40000000 /dev/zero >a; echo end >z");
+        cluster.net().sh(0, "tc qdisc add dev eth0 root tbf rate 20mbit burst 64k latency 100ms");
+        move("-d ", "cut", 2).ok();
+        Lab.await("a part has arrived", () -> swarm("service ps --no-trunc cut").out()
+                .contains(" MB/s"));
+        cluster.node(2).kill();
+        cluster.net().sh(0, "tc qdisc del dev eth0 root");
+        move("", "cut", 1).ok();
+        awaitRunning(1, "cut");
+        String newer = inside(1, "cut", "echo later >/d/z; " + LIST);
+        assertTrue(hasVolume(2, "cut") && !files.equals(newer));
+        cluster.start(2);
+        Lab.await("the part is deleted", () -> !hasVolume(2, "cut"));
+        Lab.await("the slot moves", () -> move("", "cut", 2).status() == 0);
+        assertEquals(newer, inside(2, "cut", LIST));
+    }
+
+    @Test void fullDiskUndoesTheMove() throws IOException {
+        String files = create("large", "", "head -c 9000000 /dev/zero >a");
+        String volumes = cluster.engine(2).docker("info", "-f", "{{.DockerRootDir}}").ok().text()
+                + "/volumes";
+        String enter = "nsenter -m -t " + cluster.engine(2).pid();
+        cluster.net().sh(2, enter + " mount -t tmpfs -o size=2m tmpfs " + volumes);
+        try {
+            String refusal = move("", "large", 2).err();
+            assertTrue(refusal.contains("no space left"), refusal);
+            Lab.await("the part is deleted", () -> !hasVolume(2, "large"));
+        } finally {
+            cluster.net().sh(2, enter + " umount -l " + volumes);
+        }
+        awaitRunning(1, "large");
+        assertEquals(files, inside(1, "large", LIST));
+    }
+}

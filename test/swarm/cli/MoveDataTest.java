@@ -1,0 +1,215 @@
+package swarm.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import swarm.core.model.Node;
+import swarm.core.model.Problem;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
+import swarm.core.model.VolumeCopy;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
+import swarm.core.volumes.CopyGrant;
+
+/// The leader's part of a move that takes the data along. The database begins on `a`.
+class MoveDataTest {
+    private static final String ROWS = "--mount src=rows,dst=/data";
+
+    private final VolumeSite site = new VolumeSite();
+    private final LeaderFixture leader = site.leader;
+
+    MoveDataTest() {
+        site.createOn("a", "db", ROWS);
+    }
+
+    /// Stores a move to `b` while the agents wait, and returns its task.
+    private Task begin() {
+        site.swarm.agents = () -> { };
+        site.swarm.call("POST /services/db/move?slot=1&node=b", "{}");
+        leader.pass(1_000);
+        return fetching();
+    }
+
+    private Task fetching() {
+        return leader.view.tasks().stream().filter(task -> task.copy().isPresent()).findFirst()
+                .orElseThrow();
+    }
+
+    private void report(Task task, TaskStatus status) {
+        leader.write(new Change.Update(leader.current(task).withStatus(status)));
+        leader.pass(1_000);
+    }
+
+    private void reportCopying(Task task) {
+        report(task, TaskStatus.of(leader.wallClock(), TaskState.PREPARING, "")
+                .withProblem(Problem.Kind.COPYING.of("copying")));
+    }
+
+    /// Brings a move to the point at which the volume may be read.
+    private Task beginCopy() {
+        Task old = leader.view.tasks().getFirst();
+        Task task = begin();
+        reportCopying(task);
+        leader.report(old, TaskState.SHUTDOWN);
+        return task;
+    }
+
+    private CopyGrant grant(String host, Task task, String volume) {
+        return CopyGrant.of(leader.view, site.swarm.id(host), task.id(), volume);
+    }
+
+    private String home() {
+        return leader.view.slotRecord("db/1").orElseThrow().hostname();
+    }
+
+    private void assertUndone(String cause) {
+        site.pass(10);
+        assertEquals("a a", home() + " " + site.hosts("db"));
+        assertTrue(site.problems().toString().contains("the move of db.1 was undone: " + cause),
+                site.problems().toString());
+    }
+
+    @ParameterizedTest @CsvSource({"active", "drain"})
+    void moveCopiesTheVolumeAndNamesTheOldCopy(String availability) {
+        site.type("node update --availability " + availability + " a");
+        assertEquals("The old copy stays on a. To delete it, run `docker ps -aqf volume=rows | "
+                + "xargs -r docker rm && docker volume rm rows` there.\ndb.1\n",
+                site.type("service move db.1 b"));
+        assertEquals("b", site.hosts("db"));
+        assertEquals("rows", fetching().copy().orElseThrow().volumes().getFirst().from());
+        assertEquals(List.of(), site.problems());
+    }
+
+    @Test void oldTaskStopsAfterThePullAndBeforeTheCopy() {
+        Task old = leader.view.tasks().getFirst();
+        Task task = begin();
+        leader.report(task, TaskState.PREPARING);
+        assertTrue(leader.current(old).wanted());
+        assertEquals(new CopyGrant.NotYet(), grant("b", task, "rows"));
+        reportCopying(task);
+        assertFalse(leader.current(old).wanted());
+        assertEquals(new CopyGrant.NotYet(), grant("b", task, "rows"));
+        leader.report(old, TaskState.SHUTDOWN);
+        assertEquals(new CopyGrant.Granted(site.swarm.id("a"), "rows"), grant("b", task, "rows"));
+        assertEquals("a", home());
+        assertFalse(leader.current(task).mayStart());
+        leader.report(task, TaskState.READY);
+        assertEquals("b", home());
+        assertTrue(leader.current(task).mayStart());
+    }
+
+    @Test void nodeGetsAVolumeOnlyForItsTaskInAStoredMove() {
+        Task old = leader.view.tasks().getFirst();
+        assertInstanceOf(CopyGrant.Refused.class, grant("a", old, "rows"));
+        Task task = beginCopy();
+        assertInstanceOf(CopyGrant.Granted.class, grant("b", task, "rows"));
+        assertInstanceOf(CopyGrant.Refused.class, grant("c", task, "rows"));
+        assertInstanceOf(CopyGrant.Refused.class, grant("b", task, "other"));
+        assertInstanceOf(CopyGrant.Refused.class, grant("a", old, "rows"));
+        leader.report(task, TaskState.READY);
+        assertInstanceOf(CopyGrant.Refused.class, grant("b", task, "rows"));
+    }
+
+    @Test void failedCopyIsUndone() {
+        report(beginCopy(), TaskStatus.of(leader.wallClock(), TaskState.REJECTED, "")
+                .withErr("no space left"));
+        assertUndone("no space left");
+        site.follow("To stay");
+    }
+
+    @Test void lossOfTheTargetIsUndoneWithoutWaitingForIt() {
+        beginCopy();
+        leader.setStatus(site.swarm.id("b"), Node.State.DOWN);
+        assertUndone("b went down");
+    }
+
+    @Test void lossOfTheSourceIsUndone() {
+        beginCopy();
+        leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
+        leader.pass(1_000);
+        leader.setStatus(site.swarm.id("a"), Node.State.READY);
+        assertUndone("a went down");
+    }
+
+    @Test void nodeThatPreparesTheTaskWithoutItsDataNeverStartsIt() {
+        Task old = leader.view.tasks().getFirst();
+        report(begin(), TaskStatus.of(leader.wallClock(), TaskState.READY, "prepared"));
+        assertUndone("that node runs an older version");
+        assertTrue(leader.current(old).serves());
+    }
+
+    @Test void moveToTheHomeEndsACopy() {
+        Task task = beginCopy();
+        site.swarm.call("POST /services/db/move?slot=1&node=a", "{}");
+        assertInstanceOf(CopyGrant.Refused.class, grant("b", task, "rows"));
+        site.pass(10);
+        assertEquals("a", site.hosts("db"));
+    }
+
+    @Test void moveFromALostHomeSaysThatTheTaskStartsEmpty() {
+        leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
+        assertEquals("WARNING: a is down, so nothing is copied. The task starts with an empty "
+                + "volume rows.\ndb.1\n", site.type("service move db.1 b"));
+        assertEquals("b", site.hosts("db"));
+    }
+
+    @Test void noCopyOnlyChangesTheHome() {
+        assertEquals("db.1\n", site.type("service move --no-copy db.1 b"));
+        assertEquals("b", site.hosts("db"));
+        assertTrue(leader.view.tasks().stream().allMatch(task -> task.copy().isEmpty()));
+    }
+
+    @Test void targetIsToldOfACopyThatTheSlotHasLeft() {
+        site.type("service move --no-copy db.1 b");
+        site.swarm.agents = () -> { };
+        site.swarm.call("POST /services/db/move?slot=1&node=a", "{}");
+        assertTrue(fetching().copy().orElseThrow().volumes().getFirst().stale());
+    }
+
+    @Test void otherCopyAndPathsAreNamed() {
+        site.createVolume("b", "rows", Map.of());
+        site.type("service update -d --mount-add type=bind,src=/srv,dst=/srv db");
+        assertEquals("WARNING: b has a volume rows already. Unless that is empty, it is used as it "
+                + "is.\nWARNING: path /srv is not copied. The task uses the files that b has "
+                + "there.\ndb.1\n", site.type("service move db.1 b"));
+        assertEquals(List.of("path /srv"), fetching().copy().orElseThrow().places().stream()
+                .map(VolumeCopy::describe).toList());
+    }
+
+    @Test void slotFollowsANewConstraintWithItsData() {
+        site.type("service update -d --constraint-add node.hostname==b db");
+        site.type("service move db.1 b");
+        assertEquals("b", site.hosts("db"));
+        assertTrue(fetching().serves());
+    }
+
+    @Test void slotWithoutATaskIsNotSentToAnEmptyVolume() {
+        site.type("service scale db=0");
+        assertTrue(site.attempt("service move db.1 b").contains("start the service, or add"));
+    }
+
+    @Test void volumeOfAnotherContainerIsNotCopied() {
+        site.compose("a", "rows", true);
+        assertTrue(site.attempt("service move db.1 b").contains("a container that is not a task"));
+    }
+
+    @ParameterizedTest @CsvSource(delimiter = '|', value = {ROWS, ROWS + ",readonly"})
+    void stepsForASharedVolumeWork(String mount) {
+        site.create("worker", mount);
+        String refusal = site.attempt("service move db.1 b");
+        assertTrue(refusal.contains("volume rows on a is also used by worker.1"), refusal);
+        Pattern.compile("`swarm ([^`]+)`").matcher(refusal).results()
+                .forEach(command -> site.type(command.group(1)));
+        assertEquals("b b", site.hosts("db") + " " + site.hosts("worker"));
+    }
+}
