@@ -41,7 +41,7 @@ class SlotCommandsTest {
 
     @Test void moveWaitsUntilTheSlotRunsOnItsNewHome() {
         assertTrue(run("service move db b").startsWith("1 cannot move \"db\""));
-        assertEquals("0 db.1\n", run("service move db.1 b"));
+        assertEquals("0 db.1\n", run("service move --no-copy db.1 b"));
         assertTrue(swarm.leader.view.tasksOn(swarm.id("b")).getFirst().serves());
     }
 

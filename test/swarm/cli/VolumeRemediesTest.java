@@ -122,7 +122,7 @@ final class VolumeRemediesTest {
         for (String mount : List.of(WRITE, READ)) {
             VolumeSite site = withDatabase();
             site.create("app", mount);
-            site.type("service move db1.1 b");
+            site.type("service move --no-copy db1.1 b");
             assertEquals("c", site.hosts("app"));
             site.type(site.problems().getFirst().split("`(swarm )?")[1]);
             assertEquals("b", site.hosts("app"));
@@ -253,7 +253,7 @@ final class VolumeRemediesTest {
         VolumeSite site = withDatabase();
         site.leader.rejecting.add(site.swarm.id("b"));
         assertEquals("1 db1.1 does not run on b: no bind source; it keeps its former home\ndb1.1\n",
-                site.attempt("service move db1.1 b"));
+                site.attempt("service move --no-copy db1.1 b"));
         site.leader.rejecting.clear();
         site.pass(400);
         assertEquals("c", site.hosts("db1"));

@@ -281,7 +281,7 @@ class WaitsTest {
         Task old = newest();
         swarm.join("b");
         rejectOn("b");
-        assertShows("service move web.1 b", "no bind source; it keeps its former home");
+        assertShows("service move web.1 b", "no bind source. It keeps its home.");
         assertTrue(leader.current(old).serves());
     }
 

@@ -101,7 +101,7 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
                     manager.reachContainer(reach.node(), link.peerNode(),
                             ContainerForwarder.at(link)));
             case RpcRequest.PullImage pull -> manager.image(keptAlive(link), pull.image());
-            case RpcRequest.PullVolume pull -> manager.volume(keptAlive(link), pull);
+            case RpcRequest.PullVolume pull -> manager.volume(link, pull);
             case RpcRequest.FindImage find -> manager.findImage(keptAlive(link), find.image());
             case RpcRequest.DeliverStream deliver -> streams.serve(link, deliver.stream());
         };

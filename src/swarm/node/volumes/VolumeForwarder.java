@@ -26,6 +26,7 @@ public record VolumeForwarder(StreamBroker streams, Supplier<View> views) {
             case CopyGrant.Refused(String reason) -> RpcReply.error(403, reason);
             case CopyGrant.NotYet _ -> RpcReply.error(TOO_EARLY, "the old task has yet to end");
             case CopyGrant.Granted grant -> {
+                asker.sendHeartbeats();
                 boolean sent = streams.receive(List.of(grant.source()),
                         (stream, addr) -> new AgentMessage.SendVolume(stream, addr, grant.volume()),
                         4 * view.settings().timeouts().requestMs(),

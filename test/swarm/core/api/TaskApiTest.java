@@ -33,9 +33,9 @@ final class TaskApiTest {
         assertEquals(List.of("old data is on node2 (volume rows, path /srv)", ""),
                 Json.parse(swarm.ask("GET", "/tasks", "", "").body()).asArr().stream()
                         .map(task -> task.asObj().obj("Status").str("Err")).toList());
-        assertTrue(shown(swarm).contains("move db.1 node2"));
+        assertTrue(shown(swarm).contains("move --no-copy db.1 node2"));
         swarm.apply(Change.Delete.of(old));
-        assertFalse(shown(swarm).contains("move db.1 node2"), shown(swarm));
+        assertFalse(shown(swarm).contains("db.1 node2"), shown(swarm));
         assertTrue(shown(swarm).contains("That node was removed."), shown(swarm));
     }
 

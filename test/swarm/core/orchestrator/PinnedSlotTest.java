@@ -189,7 +189,7 @@ final class PinnedSlotTest {
             db.run(PROVED_MS);
             db.leader.setStatus(db.home, Node.Availability.ACTIVE);
             Task away = db.assertRunsOn(db.spare);
-            assertTrue(remedy(db, away).orElseThrow().contains("`swarm service move db.1 n9`"));
+            assertTrue(remedy(db, away).orElseThrow().contains("move --no-copy db.1 n9`"));
             assertEquals("", move(db, 1, back ? db.home : db.spare));
             db.run(2 * PROVED_MS);
             Task task = db.assertRunsOn(back ? db.home : db.spare);

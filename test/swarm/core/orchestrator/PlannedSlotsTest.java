@@ -339,7 +339,8 @@ final class PlannedSlotsTest extends AppStories {
 
     @Test void aMovedSlotWaitsForItsOldTaskWhileThatEngineRestarts() {
         DataFixture db = new DataFixture("", "");
-        LeaderFixtures.ask(db.leader, "POST", "/services/db/move?slot=1&node=" + db.spare, "");
+        LeaderFixtures.ask(db.leader, "POST",
+                "/services/db/move?copy=0&slot=1&node=" + db.spare, "");
         db.leader.report(db.newest(), TaskState.READY);
         assertTrue(db.leader.current(db.first).shouldStop());
         db.describeEngine(_ -> Node.Engine.in("no answer"));
