@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
@@ -146,6 +147,13 @@ class MoveDataTest {
         report(begin(), TaskStatus.of(leader.wallClock(), TaskState.READY, "prepared"));
         assertUndone("that node runs an older version");
         assertTrue(leader.current(old).serves());
+    }
+
+    @Test void managerThatCannotCopyIsNotAskedToMove() {
+        site.swarm.fixed.put("GET /services/" + leader.view.serviceNamed("db").orElseThrow().key()
+                + "/move", ApiResponse.error(404, "page not found"));
+        assertTrue(site.attempt("service move db.1 b").contains("runs an older version"));
+        assertEquals("a", site.hosts("db"));
     }
 
     @Test void moveToTheHomeEndsACopy() {
