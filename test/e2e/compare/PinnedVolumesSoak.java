@@ -67,10 +67,10 @@ class PinnedVolumesSoak {
     private static void moveAwayAndBack(Hosts hosts) throws IOException {
         int home = hostOf(hosts, "db.1");
         int other = (home + 1) % Hosts.COUNT;
-        hosts.daemon(0).swarm("service", "move", "db.1", Hosts.name(other)).ok();
+        hosts.daemon(0).swarm("service", "move", "--no-copy", "db.1", Hosts.name(other)).ok();
         assertEquals("", rows(hosts, other, "db.1"));
         assertTrue(hosts.engine(home, "ps -q").isEmpty(), "the old task stops first");
-        hosts.daemon(0).swarm("service", "move", "db.1", Hosts.name(home)).ok();
+        hosts.daemon(0).swarm("service", "move", "--no-copy", "db.1", Hosts.name(home)).ok();
         assertEquals(Hosts.name(home), rows(hosts, home, "db.1"));
         assertEquals(Hosts.COUNT, hosts.containers().size());
     }
