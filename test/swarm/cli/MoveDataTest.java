@@ -150,8 +150,9 @@ class MoveDataTest {
     }
 
     @Test void managerThatCannotCopyIsNotAskedToMove() {
-        site.swarm.fixed.put("GET /services/" + leader.view.serviceNamed("db").orElseThrow().key()
-                + "/move", ApiResponse.error(404, "page not found"));
+        String service = leader.view.serviceNamed("db").orElseThrow().key();
+        site.swarm.fixed.put("GET /v1.41/services/" + service + "/move",
+                ApiResponse.error(404, "page not found"));
         assertTrue(site.attempt("service move db.1 b").contains("runs an older version"));
         assertEquals("a", site.hosts("db"));
     }
