@@ -35,7 +35,7 @@ class SlotCommandsTest {
     @Test void drainNamesTheSlotsThatLeaveTheirData() {
         run("service update -d --label-add swarm.data=local db");
         assertEquals("0 WARNING: db.1 leaves its data on a (volume v). To return, make the node "
-                + "active and run `swarm service move db.1 a`.\na\n",
+                + "active and run `swarm service move --no-copy db.1 a`.\na\n",
                 run("node update --availability drain a"));
     }
 
