@@ -30,8 +30,21 @@ record Decision(List<Branch> branches, boolean drops) {
         return drops || branches.stream().anyMatch(branch -> branch.then().mayDrop());
     }
 
-    /// Returns the greatest number of chains that a packet passes.
-    int depth() {
-        return branches.stream().mapToInt(branch -> 1 + branch.then().depth()).max().orElse(0);
+    /// Whether a packet passes at most `depthMax` chains, and there are at most `branchesMax`
+    /// branches. A branch counts once for each way to it, which can be billions of times.
+    boolean fits(int depthMax, int branchesMax) {
+        return branchesLeft(depthMax, branchesMax) >= 0;
+    }
+
+    /// Returns a negative number as soon as a limit is exceeded.
+    private int branchesLeft(int depthMax, int branchesMax) {
+        int left = branchesMax;
+        for (Branch branch : branches) {
+            if (left < 0 || depthMax == 0) {
+                return -1;
+            }
+            left = branch.then().branchesLeft(depthMax - 1, left - 1);
+        }
+        return left;
     }
 }

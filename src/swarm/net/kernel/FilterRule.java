@@ -67,6 +67,13 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
         return new FilterRule("", 0, conditions, List.of());
     }
 
+    /// Returns a rule that tests the conditions of both; empty if it would have an option twice.
+    Optional<FilterRule> and(FilterRule other) {
+        List<Option> both = Stream.concat(conditions.stream(), other.conditions.stream()).toList();
+        boolean repeats = both.stream().map(Option::name).distinct().count() < both.size();
+        return repeats ? Optional.empty() : Optional.of(of(both));
+    }
+
     String target() {
         return action.isEmpty() ? "" : action.getFirst().value();
     }

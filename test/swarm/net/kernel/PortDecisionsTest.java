@@ -2,8 +2,12 @@ package swarm.net.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +26,7 @@ class PortDecisionsTest {
     private static final String STRANGER = "198.51.100.1";
     private static final List<String> ALL = List.of(FRIEND, BANNED, STRANGER);
     private static final String DENY = "-A DOCKER-USER -i eth0 -p tcp -m tcp --dport 8080 -j DROP";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     /// What `ufw enable` writes, shortened.
     private static final String UFW = """
             -A INPUT -j ufw-before-input
@@ -160,6 +165,46 @@ class PortDecisionsTest {
                 """.replace("listN", "list" + list).replace(".N", "." + list))
                 .collect(Collectors.joining());
         assertEquals("", written(lists + DENY));
+    }
+
+    @Test void allowListWithManyJumpsIsCopied() {
+        String offices = IntStream.range(0, 60)
+                .mapToObj(host -> "-A DOCKER-USER -s 192.0.2." + host + "/32 -j office\n")
+                .collect(Collectors.joining()) + "-A office -i eth0 -j ACCEPT\n" + DENY;
+        assertTimeoutPreemptively(PATIENCE, () -> {
+            assertEquals(List.of(BANNED, STRANGER), dropped(offices));
+            assertTrue(written(offices).contains("-p tcp -s 192.0.2.7/32 -i eth0 -j RETURN"));
+        });
+    }
+
+    @Test void jumpAndRuleThatBothNameASourceStayTwoRules() {
+        String rules = """
+                -A DOCKER-USER -s 192.0.2.0/24 -j office
+                -A office ! -s 192.0.2.66/32 -j ACCEPT
+                """ + DENY;
+        assertEquals(List.of(BANNED, STRANGER), dropped(rules));
+        assertFalse(written(rules).matches("(?s).* -s [^\n]* -s .*"), written(rules));
+    }
+
+    @Test void chainsWithTooManyWaysThroughThemGetNoCopy() {
+        StringBuilder lists = new StringBuilder();
+        for (int list = 0; list < 8; list++) {
+            lists.append("-A DOCKER-USER -j list" + list + "\n");
+            for (int host = 0; host < 50; host++) {
+                lists.append("-A list" + list + " -s 10.0.0." + host + "/32 -j RETURN\n");
+            }
+            lists.append("-A list" + list + " -s 10.0.0.0/8 -j ACCEPT\n");
+        }
+        assertTimeoutPreemptively(PATIENCE, () -> assertEquals("", written(lists + DENY)));
+    }
+
+    @Test void portsThatNoRuleTellsApartShareOneCopy() {
+        ChainCopies copies = new ChainCopies(FilterChain.parse("DOCKER-USER",
+                List.of("-A DOCKER-USER -s 192.0.2.66/32 -j DROP", DENY)));
+        List<Decision> all = Stream.of(8_080, 8_081, 8_082).map(number -> copies.of(
+                PortPath.remote(port(number), "eth0").inDocker(), ChainCopy.Scope.ALL)).toList();
+        assertNotEquals(all.get(0), all.get(1));
+        assertSame(all.get(1), all.get(2));
     }
 
     @Test void closedPortIsClosedOverIpv6UnlessIp6tablesDecides() {
