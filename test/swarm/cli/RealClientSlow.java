@@ -1,5 +1,6 @@
 package swarm.cli;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
@@ -183,6 +184,29 @@ class RealClientSlow {
             client.shell(script.formatted("0.0.0.0:8081:80")).ok();
             client.swarm.call("DELETE /services/s_web", "");
         }
+    }
+
+    @Test void checkOfAStackLeavesItsInputAndItsPathsAlone() throws IOException {
+        String stack = "echo '{version: \"3.8\", services: {web: {image: i, %s}}}'";
+        String bind = stack.formatted("volumes: [\"./data:/d\"]");
+        String deploy = "swarm stack deploy --resolve-image never s -c ";
+        Path file = client.directory().resolve("s.yml");
+        Path pipe = client.directory().resolve("pipe.yml");
+        assertTrue(deployed(stack.formatted("env_file: /dev/stdin") + " > " + file
+                + "; echo A=piped | " + deploy + file).contains("A=piped"));
+        assertTrue(deployed(bind + " | JDK_JAVA_OPTIONS=-Djava.io.tmpdir=missing " + deploy + "-")
+                .contains("/data"));
+        assertTrue(deployed("mkfifo " + pipe + "; " + bind + " > " + pipe + " & " + deploy + pipe)
+                .contains(pipe.resolveSibling("data").toString()));
+        assertFalse(deployed(deploy + "<(" + bind + ")").contains("\"/tmp/data"));
+    }
+
+    /// Returns the service `s_web` as a script deploys it, and removes it.
+    private String deployed(String script) throws IOException {
+        client.shell(script).ok();
+        String service = client.read("/services/s_web").text();
+        client.swarm.call("DELETE /services/s_web", "");
+        return service;
     }
 
     private static List<String> commandLines() throws IOException {

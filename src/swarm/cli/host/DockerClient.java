@@ -3,6 +3,7 @@ package swarm.cli.host;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,10 +33,10 @@ final class DockerClient {
 
     private final GlobalFlags global;
     private final String host;
-    /// The copies of pipes, which only the user can read.
+    /// The copies of pipes, which only the user can read, and their directories. Oldest first.
     private final List<Path> temporary = new CopyOnWriteArrayList<>();
-    /// The copy of standard input; empty while no stack file has come from there.
-    private Optional<Path> input = Optional.empty();
+    /// All of standard input; empty while no stack file has come from there.
+    private Optional<byte[]> input = Optional.empty();
     /// The client that runs the user's command; empty until it starts.
     private volatile Optional<Process> running = Optional.empty();
 
@@ -97,32 +98,42 @@ final class DockerClient {
     /// Returns the name under which a stack file can be read several times.
     private String repeatable(String file) throws IOException {
         if (file.equals(Environment.STANDARD)) {
-            input = Optional.of(input.isPresent() ? input.get() : copy(System.in));
+            input = Optional.of(input.isPresent() ? input.get() : System.in.readAllBytes());
             return file;
         }
         Path path = Path.of(file);
         if (!Files.isReadable(path) || Files.isRegularFile(path) || Files.isDirectory(path)) {
             return file;
         }
-        try (InputStream pipe = Files.newInputStream(path)) {
-            return copy(pipe).toString();
+        Path copy = Files.createTempFile(directoryForCopy(path), ".swarm-stack", "");
+        temporary.add(copy);
+        try (InputStream pipe = Files.newInputStream(path);
+                OutputStream out = Files.newOutputStream(copy)) {
+            pipe.transferTo(out);
         }
+        return copy.toString();
     }
 
-    private Path copy(InputStream content) throws IOException {
-        Path file = Files.createTempFile("swarm-stack", "");
-        temporary.add(file);
-        try (OutputStream out = Files.newOutputStream(file)) {
-            content.transferTo(out);
+    /// The paths in a stack file are relative to its directory. So the copy of a named pipe lies
+    /// beside it, and no copy lies among the files of other users.
+    private Path directoryForCopy(Path pipe) throws IOException {
+        Path own = pipe.toAbsolutePath().getParent();
+        if (!Files.isSymbolicLink(pipe) && Files.isWritable(own)) {
+            return own;
         }
-        return file;
+        temporary.add(Files.createTempDirectory("swarm-stack"));
+        return temporary.getLast();
     }
 
     /// Runs the client, and returns its output and its errors as one text. It prints its warnings
-    /// first, while it reads the files.
+    /// first, while it reads the files. A pipe on standard input is left to the deployment, whose
+    /// `env_file` may name it.
     private Printed capture(List<String> words) throws CommandException, IOException {
-        Process docker = start(command(words).redirectOutput(ProcessBuilder.Redirect.PIPE)
-                .redirectErrorStream(true), words);
+        ProcessBuilder command = command(words).redirectOutput(Redirect.PIPE);
+        if (!Files.isRegularFile(Path.of("/dev/stdin"))) {
+            command.redirectInput(Redirect.PIPE);
+        }
+        Process docker = start(command.redirectErrorStream(true), words);
         String text = new String(docker.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Printed(docker.onExit().join().exitValue(), text);
     }
@@ -134,23 +145,32 @@ final class DockerClient {
                     "/proc/" + ProcessHandle.current().pid() + "/fd/$1") : word);
         }
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        input.ifPresent(file -> builder.redirectInput(file.toFile()));
+        input.ifPresent(_ -> builder.redirectInput(Redirect.PIPE));
         (global.remote() ? List.of("DOCKER_CONTEXT") : ENGINE_VARIABLES)
                 .forEach(builder.environment()::remove);
         return builder;
     }
 
-    private static Process start(ProcessBuilder command, List<String> words)
-            throws CommandException {
+    private Process start(ProcessBuilder command, List<String> words) throws CommandException {
         try {
-            return command.start();
+            Process docker = command.start();
+            sendInput(docker);
+            return docker;
         } catch (IOException missing) {
             throw CommandException.of("cannot run `" + words.getFirst() + "`: it needs the "
                     + "program docker, which is not on the PATH; install Docker's client");
         }
     }
 
+    private void sendInput(Process docker) {
+        try (OutputStream pipe = docker.getOutputStream()) {
+            pipe.write(input.orElse(new byte[0]));
+        } catch (IOException ended) {
+            // The client reports why it has not read its input.
+        }
+    }
+
     private void deleteTemporary() {
-        temporary.forEach(file -> file.toFile().delete());
+        List.copyOf(temporary).reversed().forEach(file -> file.toFile().delete());
     }
 }
