@@ -14,6 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import swarm.core.api.ApiRequest;
 import swarm.core.model.NodeId;
+import swarm.core.orchestrator.ReplicatedLoop;
+import swarm.core.orchestrator.RestartRate;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.http.Endpoint;
 import swarm.io.engine.docker.DockerEngine;
@@ -26,7 +28,8 @@ class PulledTagTest {
     private static final String NEVER = "0001";
 
     private final FakeEngine fake = new FakeEngine();
-    private final LeaderFixture leader = new LeaderFixture(List::of);
+    private final LeaderFixture leader =
+            new LeaderFixture(() -> List.of(new ReplicatedLoop(new RestartRate())));
     private final DockerEngine engine;
 
     PulledTagTest(@TempDir Path state) throws IOException {
@@ -36,8 +39,6 @@ class PulledTagTest {
         fake.json("GET /distribution/", 401, "{\"message\":\"unauthorized\"}");
         leader.service("web", LeaderFixture.spec("web",
                 "'TaskTemplate':{'ContainerSpec':{'Image':'" + RECORDED + "'}}"));
-        image("app@" + hash("a"), "a", "2002", NEVER);
-        image(RECORDED, "a", "2002", NEVER);
     }
 
     @AfterEach void close() throws IOException {
@@ -75,6 +76,8 @@ class PulledTagTest {
             "b, 2001, 0001, --image app:1@sha256:bbb", "a, 2002, 0001, no registry answers"})
     void pulledImageRunsUnlessItIsALeftover(String digit, String created, String tagged,
             String warning) {
+        image("app@" + hash("a"), "a", "2002", NEVER);
+        image(RECORDED, "a", "2002", NEVER);
         image("app:1", digit, created, tagged);
         ImageResolver.Revised revised = update("app:1", 0);
         assertEquals(warning == null ? "app:1" : RECORDED,
@@ -82,6 +85,16 @@ class PulledTagTest {
                         .obj("ContainerSpec").str("Image"));
         assertTrue(warning == null ? revised.warning().isEmpty()
                 : revised.warning().contains(warning), revised.warning());
+    }
+
+    /// The service's task is from 2026.
+    @ParameterizedTest
+    @CsvSource({"2025, true", "2027, false"})
+    void leftoverReplacesNoImageThatOnlyOtherNodesHave(String created, boolean isKept) {
+        fake.json("GET /images/app@", 404, "{\"message\":\"No such image\"}");
+        fake.json("GET /images/app:1@", 404, "{\"message\":\"No such image\"}");
+        image("app:1", "b", created, NEVER);
+        assertEquals(isKept, update("app:1", 0).warning().contains("keeps " + RECORDED));
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import swarm.core.model.ImageReference;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
 import swarm.core.model.Service;
+import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.store.View;
 import swarm.io.engine.docker.ImageOrigins;
@@ -145,7 +146,17 @@ public record ImageResolver(ImageOrigins origins, View view, NodeId self) {
             return Optional.of(false);
         }
         Instant created = origins.createdAt(pulled.id()).orElse(Instant.EPOCH);
-        return origins.createdAt(rule.recorded()).map(created::isBefore);
+        return origins.createdAt(rule.recorded()).map(created::isBefore)
+                .or(() -> predatesTasks(created, rule) ? Optional.of(true) : Optional.empty());
+    }
+
+    /// Whether an image existed before the service's image ran. That has to stand in for the date
+    /// of an image that only other nodes have.
+    private boolean predatesTasks(Instant created, ImageChoice rule) {
+        List<Task> tasks = view.tasksOf(rule.service().id()).stream()
+                .filter(task -> task.spec().container().image().equals(rule.recorded())).toList();
+        return !tasks.isEmpty()
+                && tasks.stream().allMatch(task -> created.isBefore(task.createdAt()));
     }
 
     private String rollbackWarning(Service service) throws IOException {
