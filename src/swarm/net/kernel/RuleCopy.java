@@ -47,12 +47,13 @@ record RuleCopy(boolean mayMatch, FilterRule test, boolean isComplete) {
         };
     }
 
-    /// A rule that names the swarm's devices or addresses was not written for Docker's packet.
+    /// A rule that names the swarm's devices or addresses was not written for Docker's packet. One
+    /// for 172.18.0.0/16 need not be: without `docker_gwbridge`, another network gets it.
     private static boolean isUnknown(Option option) {
         return switch (option.name()) {
             case "-m" -> BARE_MODULES.contains(option.value());
             case "-o" -> option.value().matches("(swarm|br-vx).*");
-            case "-d" -> option.value().startsWith("240.");
+            case "-d" -> option.value().matches("240\\..*|172\\.18\\.0\\.[02]/.*");
             case String _ -> option.isTrait();
         };
     }

@@ -167,6 +167,13 @@ class PortDecisionsTest {
         assertEquals("", written(lists + DENY));
     }
 
+    @Test void ruleForOneNetworkOfTheEngineClosesNoPort() {
+        String rule = "-A DOCKER-USER -d %s -i eth0 -j DROP";
+        assertEquals(List.of(), dropped(rule.formatted("172.18.0.0/16")));
+        assertEquals(List.of(), dropped(rule.formatted("172.18.0.2/32")));
+        assertEquals(ALL, dropped(rule.formatted("172.16.0.0/12")));
+    }
+
     @Test void allowListWithManyJumpsIsCopied() {
         String offices = IntStream.range(0, 60)
                 .mapToObj(host -> "-A DOCKER-USER -s 192.0.2." + host + "/32 -j office\n")
