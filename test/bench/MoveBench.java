@@ -20,7 +20,8 @@ final class MoveBench {
     private static final String PIPE = """
             cd %1$s; mkdir copy
             socat -u -b 65536 OPENSSL-LISTEN:4433,reuseaddr,cert=tls.pem,verify=0 - | tar -xC copy &
-            tar -cC %2$s . | %3$s socat -u -b 65536 - OPENSSL:%4$s:4433,verify=0,retry,interval=0.01
+            tar -cC %2$s . | %3$s socat -u -b 65536 - \
+                OPENSSL:%4$s:4433,verify=0,retry=6000,interval=0.01
             wait; sync -f copy
             """;
 
