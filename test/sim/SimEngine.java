@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import sim.oracles.Violation;
 import swarm.core.agent.AgentInput;
 import swarm.core.engine.Container;
@@ -325,13 +326,9 @@ public final class SimEngine {
 
     /// Returns the names of the running containers that begin with a text.
     public List<String> running(String prefix) {
-        List<String> names = new ArrayList<>();
-        for (SimContainer container : containers.values()) {
-            if (container.alive() && container.name.startsWith(prefix)) {
-                names.add(container.name);
-            }
-        }
-        return names;
+        return containers.values().stream().filter(SimContainer::alive)
+                .map(container -> container.name).filter(name -> name.startsWith(prefix))
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     public Optional<Container> find(String name) {

@@ -88,7 +88,7 @@ final class HungTasks {
 
     /// Takes a call that has given up its place. A pull or a copy reports its own progress.
     void onOverdue(Task task, EngineCall call, long startedAt) {
-        if (PendingCalls.lane(call) == Lane.PULLING) {
+        if (PendingCalls.isPull(call)) {
             return;
         }
         long graceNs = call instanceof EngineCall.Stop stop ? stop.graceNs().orElse(0L) : 0;

@@ -180,6 +180,11 @@ final class PendingCalls {
                 && pending.get(place.getKey()).call() instanceof EngineCall.Inspect);
     }
 
+    /// Returns whether a call fetches an image or volumes, and reports its own progress.
+    static boolean isPull(EngineCall call) {
+        return lane(call) == Lane.PULLING;
+    }
+
     static Lane lane(EngineCall call) {
         return switch (call) {
             case EngineCall.Stop _ -> Lane.STOPPING;

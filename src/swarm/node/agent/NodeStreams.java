@@ -36,7 +36,7 @@ public final class NodeStreams implements AutoCloseable {
         logs = new TaskLogs(state.node(), host.engine(), streams);
         docker = DockerEngine.of(host.engine());
         docker.ifPresent(its ->
-                its.fetches().from(new VolumeReceiver(dialer, self.addresses::addresses)));
+                its.fetches().from(new VolumeReceiver(dialer, self.addresses::addresses)::pull));
         Optional<DockerImages> store = docker.map(DockerEngine::images);
         store.ifPresent(its -> its.from(new ImageReceiver(dialer, self.addresses::addresses, its)));
         images = new ImageSender(store, streams, host.log());

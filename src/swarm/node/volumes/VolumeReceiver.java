@@ -9,7 +9,6 @@ import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
 import swarm.http.HttpClient;
 import swarm.http.HttpException;
-import swarm.io.engine.docker.VolumeFetches;
 import swarm.io.transport.LeaderRpc;
 import swarm.io.transport.RpcClient;
 import swarm.io.wire.Dialer;
@@ -20,11 +19,11 @@ import swarm.runtime.IoConsumer;
 import swarm.runtime.Time;
 
 /// Asks the leader for the volumes of this node's tasks.
-public record VolumeReceiver(Supplier<Dialer> dialers, Supplier<List<String>> managers)
-        implements VolumeFetches.Leader {
+public record VolumeReceiver(Supplier<Dialer> dialers, Supplier<List<String>> managers) {
     private static final long LEADER_MS = 30_000;
 
-    @Override public boolean pull(TaskId task, String volume, IoConsumer<HttpClient.Parts> reader)
+    /// See [swarm.io.engine.docker.VolumeFetches.Leader#pull].
+    public boolean pull(TaskId task, String volume, IoConsumer<HttpClient.Parts> reader)
             throws IOException {
         List<Link> open = new ArrayList<>();
         try {

@@ -14,7 +14,6 @@ import swarm.runtime.IoConsumer;
 /// there, and a fetch that it no longer asks for ends.
 public final class VolumeFetches {
     /// The way to the volumes of other nodes.
-    @FunctionalInterface
     public interface Leader {
         /// Passes the [VolumeFrames] of a task's volume to `reader`. Returns false if the old task
         /// has yet to end.
