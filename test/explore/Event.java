@@ -8,7 +8,7 @@ record Event(Kind kind, String name, Predicate<World> possible, Consumer<World> 
     /// WORK and TIME happen by themselves. The others are trouble: faults and commands.
     enum Kind {
         WORK, TIME, EXIT, REJECTION, REBOOT, AGENT, GAP, DRAIN, PAUSE, CONSTRAINT, ROOM, SLOW_STOP,
-        UPDATE, HOLD, REBALANCE, MOVE, SCALE, LABEL
+        UPDATE, HOLD, REBALANCE, MOVE, COPY, SCALE, LABEL
     }
 
     boolean isTrouble() {

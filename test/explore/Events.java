@@ -12,6 +12,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy.Condition;
 import swarm.core.model.SlotRoles;
 import swarm.core.planner.Action.Step;
+import swarm.core.planner.Action.Wait;
 import swarm.core.planner.Facts.NodeState;
 import swarm.core.planner.Facts.Stage;
 import swarm.core.planner.Policy;
@@ -35,6 +36,7 @@ final class Events {
         events.program("the task", w -> w.current, (w, task) -> w.current = task);
         events.program("the candidate", w -> w.candidate, (w, task) -> w.candidate = task);
         events.preparation();
+        events.copy();
         events.timers();
         events.commands();
         for (NodeId node : new World(setup).nodes()) {
@@ -77,8 +79,7 @@ final class Events {
     }
 
     private void preparation() {
-        Predicate<World> prepares =
-                w -> w.candidate.is(Stage.PREPARING) && w.reports(w.candidate.node());
+        Predicate<World> prepares = w -> pulls(w) && !w.candidateFetches();
         add(Kind.WORK, "the candidate is prepared", prepares, stage(Stage.PREPARED));
         add(Kind.REJECTION, "the candidate is rejected",
                 prepares.or(w -> w.candidate.is(Stage.PREPARED)), stage(Stage.REJECTED));
@@ -90,12 +91,12 @@ final class Events {
                 stage(Stage.BLOCKED));
         add(Kind.WORK, "the port is free", w -> w.candidate.is(Stage.BLOCKED) && !w.current.exists()
                 && w.leftover(w.candidate.node()) == Stage.ABSENT, stage(Stage.PREPARED));
-        Predicate<World> refusable = w -> w.candidate.is(Stage.PENDING) && fitsWithoutTurn(w);
+        Predicate<World> refusable = w -> w.candidate.is(Stage.PENDING) && isRefusable(w);
         add(Kind.WORK, "no node may have the candidate", refusable.and(w -> !fits(w.slot, w)),
                 stage(Stage.REFUSED));
         add(Kind.ROOM, "no node has room for the candidate", refusable, stage(Stage.REFUSED));
         Predicate<World> refused = w -> w.candidate.is(Stage.REFUSED);
-        add(Kind.WORK, "the turn is no longer the obstacle", refused.and(w -> !fitsWithoutTurn(w)),
+        add(Kind.WORK, "the turn is no longer the obstacle", refused.and(w -> !isRefusable(w)),
                 stage(Stage.PENDING));
         add(Kind.ROOM, "there is room again", refused, stage(Stage.PENDING));
     }
@@ -104,8 +105,25 @@ final class Events {
         return w -> w.candidate = w.candidate.at(stage);
     }
 
-    private static boolean fitsWithoutTurn(World w) {
-        return w.slot.hasTurn() && fits(w.slot.onTurn(new Turn.None()), w);
+    private static boolean pulls(World w) {
+        return w.candidate.is(Stage.PREPARING) && w.reports(w.candidate.node());
+    }
+
+    /// The leader lets the target fetch the volumes only while the planner waits for that.
+    private void copy() {
+        Predicate<World> pulls = w -> pulls(w) && w.candidateFetches();
+        Predicate<World> receives = w -> w.candidate.is(Stage.RECEIVING);
+        add(Kind.WORK, "the candidate asks for the data", pulls, stage(Stage.RECEIVING));
+        add(Kind.REJECTION, "the copy fails", pulls.or(receives), stage(Stage.REJECTED));
+        add(Kind.WORK, "the copy is whole", receives.and(w -> w.action() == Wait.FOR_COPY), w -> {
+            new Promises(w).onCopied();
+            w.candidate = w.candidate.at(Stage.PREPARED);
+        });
+    }
+
+    private static boolean isRefusable(World w) {
+        return w.candidateFetches()
+                || w.slot.hasTurn() && fits(w.slot.onTurn(new Turn.None()), w);
     }
 
     private static boolean fits(SlotPlan slot, World w) {
@@ -229,10 +247,15 @@ final class Events {
                 w -> !w.slot.hasTurn() && w.current.exists() && !node.equals(w.current.node()),
                 w -> w.slot = w.slot.onTurn(new Turn.Rebalance(node)));
         add(Kind.MOVE, "move to " + node, w -> w.own.hasHome(), w -> {
+            w.interruptFetch();
             w.slot = w.slot.onMove(node);
             w.homeWaitOver = false;
             w.ledger.rows = node;
             w.ledger.moved = true;
+        });
+        add(Kind.COPY, "move to " + node + " with the data", w -> mayCopyTo(node, w), w -> {
+            w.relocate(node);
+            w.ledger.rows = w.ledger.rows == null ? w.home() : w.ledger.rows;
         });
         if (node.text().equals("node1")) {
             add(Kind.CONSTRAINT, "the slot's version excludes node1", w -> !w.own.excludes(node),
@@ -245,6 +268,14 @@ final class Events {
                         w.other = excluding(w.other, List.of());
                     });
         }
+    }
+
+    /// The API refuses other moves, or makes them without a copy.
+    private static boolean mayCopyTo(NodeId node, World w) {
+        boolean isLive = w.wanted && !w.slot.phase().isFinished() && w.relocation().isEmpty();
+        boolean hasSource = w.own.hasHome() && w.home() != null && w.reports(w.home());
+        boolean isThere = node.equals(w.home()) || node.equals(w.current.node());
+        return isLive && hasSource && !isThere && w.state(node) == NodeState.UP;
     }
 
     private static Policy excluding(Policy policy, List<NodeId> nodes) {

@@ -21,6 +21,7 @@ public final class Explore {
     private static final List<Part> PARTS = List.of(
             ofSlot("any-2", 2, EnumSet.allOf(Kind.class)),
             unlimited("hosts", Kind.GAP, Kind.DRAIN, Kind.PAUSE, Kind.MOVE, Kind.LABEL),
+            unlimited("copies", Kind.COPY, Kind.GAP, Kind.DRAIN, Kind.REJECTION),
             unlimited("constraints", Kind.UPDATE, Kind.CONSTRAINT, Kind.REJECTION),
             unlimited("restarts", Kind.EXIT, Kind.REJECTION, Kind.REBOOT, Kind.AGENT, Kind.GAP),
             unlimited("turns", Kind.UPDATE, Kind.REBALANCE, Kind.EXIT, Kind.REJECTION, Kind.ROOM,

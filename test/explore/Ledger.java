@@ -18,6 +18,8 @@ final class Ledger {
     NodeId rows;
     /// Whether the operator has moved the slot since the current program started.
     boolean moved;
+    /// The node that has a whole copy of the rows, made after their last write; null if none has.
+    NodeId copy;
 
     Ledger() {
     }
@@ -29,5 +31,6 @@ final class Ledger {
         delayed = from.delayed;
         rows = from.rows;
         moved = from.moved;
+        copy = from.copy;
     }
 }

@@ -74,6 +74,7 @@ final class Promises {
             check(node.equals(target) && !policy.hasHome(), "a rebalance moves the wrong way");
         }
         checkOverlap(policy);
+        ledger.copy = null;
         if (policy.hasHome()) {
             openVolume(node, policy, result);
         }
@@ -112,6 +113,14 @@ final class Promises {
         if (ledger.rows == null && mayHaveRun && world.policy(task).hasHome()) {
             ledger.rows = task.node();
         }
+    }
+
+    /// Handles the end of a copy from the home to the candidate's node.
+    void onCopied() {
+        NodeId source = world.home();
+        boolean serves = current.isAlive() && source.equals(current.node());
+        check(!serves && world.leftover(source) == Stage.ABSENT, "a volume is copied while in use");
+        ledger.copy = candidate.node();
     }
 
     /// Handles a report that the leader has just received.
@@ -158,7 +167,7 @@ final class Promises {
             if (!mustLeaveNode()) {
                 checkSuccessor();
             }
-            boolean runsAgain = mustLeaveNode() ? setup.global() && !setup.job() : isMovedAway();
+            boolean runsAgain = mustLeaveNode() ? setup.global() && !setup.job() : isAskedToMove();
             if (runsAgain && own.runsOnce()) {
                 ledger.work = Work.DUE;
             }
@@ -199,7 +208,7 @@ final class Promises {
 
     private void checkSuccessor() {
         NodeState state = world.state(current.node());
-        boolean misplaced = isMovedAway() || mayBeInterrupted() && isExcluded();
+        boolean misplaced = isAskedToMove() || mayBeInterrupted() && isExcluded();
         boolean displaced = state.isLost() || state.isDrained() && !setup.job();
         boolean asked = candidate.isNew() || world.slot.hasTurn() && mayBeInterrupted();
         if (hasSucceeded(candidate)) {
@@ -210,7 +219,7 @@ final class Promises {
         check(asked || misplaced || displaced, "a healthy program is replaced without a cause");
         check(candidate.node() != null && world.state(candidate.node()).keepsTasks(),
                 "a program stops for one that has no node");
-        if (candidate.stage().isRunning()) {
+        if (candidate.stage().isRunning() || candidate.is(Stage.RECEIVING)) {
             return;
         }
         boolean waits = !candidate.isNew() && (ledger.delayed || world.held);
@@ -259,7 +268,7 @@ final class Promises {
         if (!next.version().equals(World.OWN)) {
             begin(isCancelled() ? Work.DUE : ledger.otherWork);
         }
-        if (!world.wanted && Objects.equals(home, world.home())) {
+        if (!world.wanted && Objects.equals(home, world.home()) && world.relocation().isEmpty()) {
             begin(Work.DUE);
         }
     }
@@ -283,6 +292,11 @@ final class Promises {
     private void onNewHome(NodeId home) {
         if (world.home() == null) {
             assumeWritten(current);
+            return;
+        }
+        if (home.equals(ledger.copy) && world.relocation().isPresent()) {
+            ledger.rows = home;
+            ledger.moved = true;
             return;
         }
         check(home.equals(current.node()) && !current.is(Stage.REJECTED),
@@ -339,6 +353,7 @@ final class Promises {
         if (!world.wanted) {
             return;
         }
+        check(world.relocation().isEmpty(), "a move never ends");
         boolean serves = current.isAlive() && world.reports(current.node());
         check(serves || ledger.work == Work.OVER || !hasRoom(own), "a replica stays missing");
         check(!candidate.isAlive(), "a second program stays");
@@ -384,8 +399,8 @@ final class Promises {
         return own.hasHome() && ledger.rows != null && !ledger.rows.equals(current.node());
     }
 
-    private boolean isMovedAway() {
-        return ledger.moved && isAway();
+    private boolean isAskedToMove() {
+        return ledger.moved && isAway() || world.relocation().isPresent();
     }
 
     private boolean isExcluded() {

@@ -18,6 +18,7 @@ import swarm.core.planner.Facts.Stage;
 import swarm.core.planner.Home;
 import swarm.core.planner.Planner;
 import swarm.core.planner.Policy;
+import swarm.core.planner.Relocation;
 import swarm.core.planner.SlotPlan;
 import swarm.core.planner.SlotPlan.Candidate;
 import swarm.core.planner.Transition;
@@ -85,7 +86,7 @@ final class World {
     Object[] parts() {
         return new Object[] {slot, own, other, current, candidate, former, leftovers, states,
                 wanted, held, homeWaitOver, ledger.work, ledger.otherWork, ledger.failures,
-                ledger.delayed, ledger.rows, ledger.moved, dropped};
+                ledger.delayed, ledger.rows, ledger.moved, ledger.copy, dropped};
     }
 
     List<NodeId> nodes() {
@@ -107,6 +108,30 @@ final class World {
     /// Returns the stored home, or null.
     NodeId home() {
         return slot.home().map(Home::node).orElse(null);
+    }
+
+    Optional<Relocation> relocation() {
+        return slot.home().flatMap(Home::relocation);
+    }
+
+    /// Returns whether the candidate was created to fetch the data for the move in progress.
+    boolean candidateFetches() {
+        return candidate.exists() && relocation().flatMap(Relocation::task).isPresent();
+    }
+
+    /// Ends the candidate of a move that something else has overtaken.
+    void interruptFetch() {
+        if (candidateFetches()) {
+            candidate = candidate.at(Stage.INTERRUPTED);
+        }
+    }
+
+    /// Stores a move that takes the data along.
+    void relocate(NodeId target) {
+        Home home = slot.home().orElseThrow();
+        slot = new SlotPlan(slot.version(), slot.turn(), slot.current(), slot.candidate(),
+                slot.phase(), slot.attempts(), Optional.of(new Home(home.node(), home.moved(),
+                        Optional.empty(), Optional.of(new Relocation(target, Optional.empty())))));
     }
 
     Policy policy(Container task) {
@@ -169,6 +194,9 @@ final class World {
             promises.onStart(result);
             candidate = candidate.at(Stage.STARTING).with(result);
         }
+        if (step == Step.ADOPT_HOME) {
+            interruptFetch();
+        }
         TaskId nextCurrent = next.current().orElse(null);
         TaskId nextCandidate = next.candidate().map(Candidate::id).orElse(null);
         if (current.exists() && !CURRENT.equals(nextCurrent)) {
@@ -226,13 +254,20 @@ final class World {
     }
 
     private SlotPlan renamed(SlotPlan next) {
-        Optional<Home> home = next.home();
+        Optional<Home> home = next.home().map(old -> new Home(old.node(), old.moved(),
+                old.claimant(), old.relocation().map(move -> renamed(move, next))));
         if (next.current().isPresent() && home.flatMap(Home::claimant).equals(next.current())) {
             home = Optional.of(home.orElseThrow().withClaimant(Optional.of(CURRENT)));
         }
         return new SlotPlan(OWN, next.turn(), next.current().map(_ -> CURRENT),
                 next.candidate().map(task -> new Candidate(CANDIDATE, task.version())),
                 next.phase(), next.attempts(), home);
+    }
+
+    private static Relocation renamed(Relocation move, SlotPlan next) {
+        boolean isCandidate = move.task().equals(next.candidate().map(Candidate::id));
+        return new Relocation(move.target(),
+                move.task().map(_ -> isCandidate ? CANDIDATE : DROPPED));
     }
 
     private void exchangeVersions() {

@@ -41,7 +41,10 @@ public record Relocation(NodeId target, Optional<TaskId> task) {
         if (task.isEmpty()) {
             return candidate.exists() ? Step.DROP : Step.CREATE;
         }
-        if (candidate.is(Facts.Stage.PENDING) || candidate.is(Facts.Stage.PREPARING)) {
+        if (candidate.is(Facts.Stage.PENDING)) {
+            return Wait.FOR_NODE;
+        }
+        if (candidate.is(Facts.Stage.PREPARING)) {
             return Wait.FOR_PREPARATION;
         }
         if (facts.current().exists()) {
