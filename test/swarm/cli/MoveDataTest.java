@@ -157,6 +157,28 @@ class MoveDataTest {
         assertEquals("a", site.hosts("db"));
     }
 
+    @Test void taskThatHasRunOnItsCopyIsNotSentBackToTheOldOne() {
+        site.swarm.before = _ -> {
+            leader.view.tasks().stream().filter(task -> task.copy().isPresent() && task.serves())
+                    .forEach(task -> report(task, TaskStatus.of(leader.wallClock(),
+                            TaskState.FAILED, "").withProblem(Problem.Kind.STOPPED_EARLY.of("1"))));
+            site.pass(1);
+        };
+        String result = site.attempt("service move db.1 b");
+        assertEquals("b", home(), result);
+        assertTrue(result.startsWith("1 ") && result.contains("add --no-copy"), result);
+    }
+
+    @Test void taskThatCannotStartOnItsCopyIsSentBack() {
+        Task task = beginCopy();
+        leader.report(task, TaskState.READY);
+        leader.report(task, TaskState.REJECTED);
+        site.swarm.before = _ -> { };
+        site.swarm.call("POST /services/db/move?slot=1&node=a&undo=1", "{}");
+        site.pass(10);
+        assertEquals("a", site.hosts("db"));
+    }
+
     @Test void moveToTheHomeEndsACopy() {
         Task task = beginCopy();
         site.swarm.call("POST /services/db/move?slot=1&node=a", "{}");

@@ -283,7 +283,7 @@ final class VolumeRemediesTest {
         assertEquals(host, site.hosts("dump"));
     }
 
-    @Test void moveWhoseTaskFailsSoonIsUndone() {
+    @Test void moveWithoutACopyIsUndoneIfItsTaskFailsSoon() {
         VolumeSite site = withDatabase();
         long failsAt = site.leader.now + 8_000;
         site.swarm.before = site.swarm.before.andThen(_ -> site.leader.view
@@ -291,7 +291,8 @@ final class VolumeRemediesTest {
                 .filter(task -> task.serves() && site.leader.now > failsAt)
                 .forEach(task -> site.leader.write(new Change.Update(task.withStatus(task.status()
                         .withState(Instant.EPOCH, TaskState.FAILED, "").withErr("exit 1"))))));
-        assertTrue(site.attempt("service move db1.1 b").startsWith("1 db1.1 does not run on b"));
+        assertTrue(site.attempt("service move --no-copy db1.1 b")
+                .startsWith("1 db1.1 does not run on b"));
         assertEquals("c", site.hosts("db1"));
     }
 }
