@@ -235,12 +235,31 @@ class MoveDataTest {
     }
 
     @ParameterizedTest @CsvSource(delimiter = '|', value = {ROWS, ROWS + ",readonly"})
+    void stepsFreeBothCopiesFromAGlobalService(String mount) {
+        site.create("backup", "--mode global " + mount);
+        CopyGrant refused = grant("b", begin(), "rows");
+        site.swarm.call("POST /services/db/move?slot=1&node=a", "{}");
+        site.swarm.agents = leader::runAgents;
+        site.pass(10);
+        List<String> steps = commands(assertInstanceOf(CopyGrant.Refused.class, refused).reason());
+        site.type(steps.getFirst());
+        assertEquals("c", site.hosts("backup"));
+        steps.stream().skip(1).forEach(site::type);
+        assertEquals("b 3", site.hosts("db") + " " + site.hosts("backup").length());
+    }
+
+    private static List<String> commands(String text) {
+        return Pattern.compile("`swarm ([^`]+)`").matcher(text).results()
+                .map(command -> command.group(1)).toList();
+    }
+
+    @ParameterizedTest @CsvSource(delimiter = '|',
+            value = {ROWS, ROWS + ",readonly", ROWS + " --mount src=own,dst=/own"})
     void stepsForASharedVolumeWork(String mount) {
         site.create("worker", mount);
         String refusal = site.attempt("service move db.1 b");
         assertTrue(refusal.contains("volume rows on a is also used by worker.1"), refusal);
-        Pattern.compile("`swarm ([^`]+)`").matcher(refusal).results()
-                .forEach(command -> site.type(command.group(1)));
+        commands(refusal).forEach(site::type);
         assertEquals("b b", site.hosts("db") + " " + site.hosts("worker"));
     }
 }

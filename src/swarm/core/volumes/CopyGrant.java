@@ -3,12 +3,9 @@ package swarm.core.volumes;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.Service;
-import swarm.core.model.ServiceMode;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
@@ -67,14 +64,16 @@ public sealed interface CopyGrant {
             return Optional.of("a container that is not a task has " + where + ". Stop it first; "
                     + "`docker ps -f volume=" + item.from() + "` lists it there");
         }
-        List<Task> others = others(slot, item.from(), home);
-        if (!others.isEmpty()) {
-            return Optional.of(where + " is also used by " + names(others) + ". "
-                    + steps(slot, others, target));
-        }
         List<Task> there = others(slot, item.to(), target.id());
-        return there.isEmpty() ? Optional.empty() : Optional.of("volume " + item.to()
-                + " on that node is used by " + names(there) + "; choose another node");
+        List<Task> replicated = there.stream().filter(task -> task.slot() > 0).toList();
+        if (!replicated.isEmpty()) {
+            return Optional.of("volume " + item.to() + " on that node is used by "
+                    + names(replicated) + "; choose another node");
+        }
+        List<Task> others =
+                Stream.concat(others(slot, item.from(), home).stream(), there.stream()).toList();
+        return others.isEmpty() ? Optional.empty() : Optional.of(where + " is also used by "
+                + names(others) + ". " + new FreeingSteps(slot, others, target).text());
     }
 
     /// A task that is stopping is no obstacle, but is awaited.
@@ -88,32 +87,5 @@ public sealed interface CopyGrant {
         return String.join(", ", new TreeSet<>(tasks.stream()
                 .map(task -> task.slot() > 0 ? SlotRecord.name(task) : task.serviceName())
                 .toList()));
-    }
-
-    /// Other services are scaled to 0. Only a drain stops a global service or another replica.
-    private static String steps(SlotState slot, List<Task> others, Node target) {
-        View view = slot.view();
-        if (others.stream().anyMatch(task -> task.jobIteration().isPresent())) {
-            return "Let the job finish, or remove it";
-        }
-        List<Service> services = others.stream().map(Task::serviceId).distinct()
-                .flatMap(id -> view.service(id).stream()).toList();
-        Stream<Task> writers = others.stream().filter(task -> view
-                .slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::home).isPresent());
-        String moves = Stream.concat(Stream.of(slot.nextTask()), writers).map(SlotRecord::name)
-                .distinct().map(name -> "`swarm service move " + name + " "
-                        + view.nameOrId(target) + "`").collect(Collectors.joining(", "));
-        if (services.stream().anyMatch(each -> each.isGlobal() || each.equals(slot.service()))) {
-            return "Run `swarm node update --availability drain "
-                    + view.nameOrId(view.node(slot.record().node()).orElseThrow()) + "`, " + moves;
-        }
-        return "Run " + scale(services, false) + ", " + moves + ", and " + scale(services, true);
-    }
-
-    private static String scale(List<Service> services, boolean back) {
-        return services.stream().map(service -> service.spec().name() + "="
-                + (back && service.spec().modeOrReplicated() instanceof ServiceMode.Replicated mode
-                        ? mode.replicas().orElse(1L) : 0))
-                .collect(Collectors.joining(" ", "`swarm service scale ", "`"));
     }
 }
