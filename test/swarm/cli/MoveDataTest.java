@@ -234,6 +234,13 @@ class MoveDataTest {
         assertTrue(site.attempt("service move db.1 b").contains("a container that is not a task"));
     }
 
+    @Test void statusOffersNoMoveToTheFilesOfAnotherReplica() {
+        site.type("service scale db=2");
+        site.type("node update --availability drain a");
+        site.follow("To move it with its volumes");
+        assertEquals("cb", site.hosts("db"));
+    }
+
     @ParameterizedTest @CsvSource(delimiter = '|', value = {ROWS, ROWS + ",readonly"})
     void stepsFreeBothCopiesFromAGlobalService(String mount) {
         site.create("backup", "--mode global " + mount);

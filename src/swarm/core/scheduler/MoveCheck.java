@@ -59,7 +59,14 @@ public final class MoveCheck {
 
     /// Returns the word in a command for a node besides `present` that the slot can move to.
     public Optional<String> otherNode(NodeId present) {
-        return otherNode(node -> !node.equals(present));
+        return otherNode(node -> !node.equals(present) && !hasOtherReplica(node));
+    }
+
+    /// The slot would start on that replica's files, and not on its own.
+    private boolean hasOtherReplica(NodeId node) {
+        return slot.record().volumes().stream()
+                .flatMap(volume -> slot.view().slotRecordsWithVolume(volume, node).stream())
+                .anyMatch(home -> home.serviceName().equals(slot.record().serviceName()));
     }
 
     Optional<String> otherNode(Predicate<NodeId> wanted) {
