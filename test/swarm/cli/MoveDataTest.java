@@ -234,6 +234,22 @@ class MoveDataTest {
         assertTrue(site.attempt("service move db.1 b").contains("a container that is not a task"));
     }
 
+    @Test void slotThatStaysWithTheOldCopyIsNamed() {
+        site.create("worker", ROWS);
+        site.type("service scale worker=0");
+        assertTrue(site.type("service move db.1 b").startsWith("WARNING: worker.1 would start on "
+                + "the old copy on a. Run `swarm service move worker.1 b` first.\n"));
+    }
+
+    @Test void slotWithoutAHomeIsSaidToStartEmpty() {
+        site.type("service rm db");
+        site.type("node update --availability drain a");
+        site.run("renamed", ROWS + " db");
+        assertEquals("WARNING: renamed.1 has not run with volume rows yet, so that is not copied "
+                + "from a. The task starts with an empty one.\nrenamed.1\n",
+                site.type("service move renamed.1 b"));
+    }
+
     @Test void statusOffersNoMoveToTheFilesOfAnotherReplica() {
         site.type("service scale db=2");
         site.type("node update --availability drain a");
