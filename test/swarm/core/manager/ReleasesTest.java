@@ -19,6 +19,10 @@ import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.ServiceId;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.SlotRoles;
+import swarm.core.model.Version;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.HardState;
@@ -135,6 +139,32 @@ class ReleasesTest {
                 + "upgrade it first"), refusalFor(NEW));
         link(2, Since.RELEASE);
         assertEquals(Optional.empty(), refusalFor(NEW));
+    }
+
+    @Test
+    void moveWithDataNeedsTwoNodesThatCanCopy() {
+        ServiceId db = new ServiceId("db");
+        SlotRoles roles = SlotRoles.empty(db, new Version(1)).withHome(
+                SlotRoles.HomeState.NONE.withRelocation(Optional.of(
+                        new SlotRoles.Relocation(new NodeId("n3"), Optional.empty(), ""))));
+        Transaction move = Transaction.update(SlotRecord.empty("db/1", db)
+                .withHome(db, ROWS.node(new NodeId("n2")).orElseThrow(), List.of("rows"))
+                .withRoles(Optional.of(roles)));
+        register("n1", "0.13.0");
+        for (String node : List.of("n2", "n3")) {
+            register(node, "0.13.0");
+            assertEquals(Optional.of("501 cannot move a slot with its data: node " + node
+                    + " runs an older version; upgrade it first, or copy the data yourself and "
+                    + "add --no-copy"), refusal(ROWS, move));
+            register(node, Program.VERSION);
+            assertEquals(Optional.empty(), refusal(ROWS, move));
+        }
+    }
+
+    private void register(String id, String version) {
+        Node node = ROWS.node(new NodeId(id)).orElseThrow();
+        releases.onAgent(new ManagerInput.FromAgent(new AgentId(node.id(), version), "",
+                new AgentMessage.Register(node.description(), version)));
     }
 
     private static String inspected(SingleManager leader, long token) throws JsonException {
