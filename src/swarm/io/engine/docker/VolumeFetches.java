@@ -2,7 +2,6 @@ package swarm.io.engine.docker;
 
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -27,8 +26,10 @@ public final class VolumeFetches {
     private final CopiedVolumes copies;
     /// A fetch is removed when its result was returned, or when it is abandoned.
     private final Map<TaskId, VolumeFetch> fetches = new ConcurrentHashMap<>();
-    /// Empty until the node is in a swarm. Set by any thread.
-    private volatile Optional<Leader> leader = Optional.empty();
+    /// Set by any thread, when the node enters a swarm.
+    private volatile Leader leader = (_, _, _) -> {
+        throw new IOException("this node is in no swarm");
+    };
 
     VolumeFetches(DockerApi api, CopiedVolumes copies) {
         this.api = api;
@@ -36,13 +37,12 @@ public final class VolumeFetches {
     }
 
     public void from(Leader next) {
-        leader = Optional.of(next);
+        leader = next;
     }
 
-    EngineAnswer ensure(EngineCall.FetchVolumes call) throws IOException {
-        Leader source = leader.orElseThrow(() -> new IOException("this node has no leader yet"));
+    EngineAnswer ensure(EngineCall.FetchVolumes call) {
         VolumeFetch fetch = fetches.computeIfAbsent(call.task(),
-                _ -> new VolumeFetch(call, api, copies, source).start());
+                _ -> new VolumeFetch(call, api, copies, leader).start());
         EngineAnswer answer = fetch.await();
         if (!(answer instanceof EngineAnswer.InProgress)) {
             fetches.remove(call.task(), fetch);
