@@ -23,7 +23,8 @@ import swarm.runtime.Invariant;
 /// A call that is *overdue* gives up its place in the lane, and continues. So calls that hang only
 /// delay the others, however many they are. An engine that is merely busy completes a slow call
 /// now and then, and that makes the others overdue later, the more the slower it was. Further calls
-/// would only slow such an engine down, until they all run into their timeouts.
+/// would only slow such an engine down, until they all run into their timeouts. Its first starts
+/// may take minutes, so it is also asked for its description, which no container can delay.
 final class PendingCalls {
     /// Longer than most calls, and shorter than the timeout of an inspection.
     static final long OVERDUE_MS = 8_000;
@@ -32,8 +33,10 @@ final class PendingCalls {
     /// The engine then counts as busy for this many times the length of that call. A start takes
     /// several times as long as the create before it.
     private static final long BUSY_FACTOR = 4;
-    /// A call is overdue after this time even then.
-    private static final long OVERDUE_MAX_MS = 60_000;
+    /// A call is overdue after this time even then. It is the timeout of a start.
+    private static final long OVERDUE_MAX_MS = 120_000;
+    /// The engine is asked for its description this long before a call is overdue.
+    private static final long ASK_AHEAD_MS = SLOW_MS + 1_000;
 
     /// The part of the agent that made a call.
     sealed interface Caller {
@@ -88,6 +91,12 @@ final class PendingCalls {
     /// Until when the engine counts as busy, in monotonic ms; MIN_VALUE if it never was.
     private long busyUntil = Long.MIN_VALUE;
 
+    /// When the engine was last asked for its description, in monotonic ms; MIN_VALUE if never.
+    private long askedAt = Long.MIN_VALUE;
+
+    /// True until it has answered.
+    private boolean asking;
+
     /// Begins a step. Returns the calls that have become overdue.
     List<Pending> advance(long time) {
         now = time;
@@ -101,11 +110,20 @@ final class PendingCalls {
 
     /// Returns when the next call is overdue; NEVER if no call has a place.
     long deadline() {
-        if (places.isEmpty()) {
-            return NEVER;
-        }
-        long startedAt = pending.get(places.firstKey()).startedAt();
-        return Math.clamp(busyUntil, startedAt + OVERDUE_MS, startedAt + OVERDUE_MAX_MS);
+        return places.isEmpty() ? NEVER : overdueAt(pending.get(places.firstKey()));
+    }
+
+    private long overdueAt(Pending call) {
+        return Math.clamp(asking ? NEVER : busyUntil, call.startedAt() + OVERDUE_MS,
+                call.startedAt() + OVERDUE_MAX_MS);
+    }
+
+    /// Returns when to ask the engine for its description; NEVER if no ordinary call waits for it.
+    long askAt() {
+        return places.keySet().stream().map(pending::get)
+                .filter(call -> !asking && lane(call.call()) == Lane.WORKING)
+                .mapToLong(call -> overdueAt(call) - ASK_AHEAD_MS).filter(due -> due > askedAt)
+                .findFirst().orElse(NEVER);
     }
 
     long busyAt() {
@@ -127,6 +145,10 @@ final class PendingCalls {
 
     /// Adds a call to the outputs `made`. Returns its number.
     long start(Caller caller, EngineCall call, Lane lane, List<AgentOutput> made) {
+        if (call instanceof EngineCall.Describe) {
+            askedAt = now;
+            asking = true;
+        }
         last++;
         pending.put(last, new Pending(caller, call, now));
         places.put(last, lane);
@@ -138,8 +160,11 @@ final class PendingCalls {
     /// Ends the call that was answered at this time, unless it was abandoned.
     Optional<Pending> onAnswer(AgentInput.CallFinished finished, long time) {
         Optional<Pending> ended = end(finished.callId());
-        boolean wasSlow = ended.filter(call -> lane(call.call()) == Lane.WORKING
-                && time - call.startedAt() >= SLOW_MS).isPresent();
+        boolean isDescription =
+                ended.filter(call -> call.call() instanceof EngineCall.Describe).isPresent();
+        asking &= !isDescription;
+        boolean wasSlow = ended.filter(call -> isDescription || lane(call.call()) == Lane.WORKING)
+                .filter(call -> time - call.startedAt() >= SLOW_MS).isPresent();
         boolean succeeded = !(finished.answer() instanceof EngineAnswer.Failed
                 || finished.answer() instanceof EngineAnswer.InProgress);
         if (wasSlow && succeeded) {

@@ -40,6 +40,7 @@ class HungTasksTest extends SteppedAgent {
     private final List<Hanging> hanging = new ArrayList<>();
     /// The calls that hang, if they concern such a service.
     private Predicate<EngineCall> hangs = _ -> false;
+    private boolean describesSlowly;
     private long assignments;
     private int starts;
 
@@ -150,6 +151,24 @@ class HungTasksTest extends SteppedAgent {
         List.copyOf(hanging).forEach(this::finish);
         pass(50_000);
         assertEquals(8, hanging.size());
+    }
+
+    /// The engine lacks processor time: its creates are quick, but no start ends in 100 s.
+    @Test
+    void engineThatDescribesItselfSlowlyGetsNoMoreThanEightStartsAtATime() {
+        hangs = EngineCall.Start.class::isInstance;
+        describesSlowly = true;
+        for (int service = 0; service < 10; service++) {
+            assign("hung" + service, 3);
+        }
+        for (int round = 0; round < 25; round++) {
+            pass(4_000);
+            hanging.stream().filter(its -> its.call().call() instanceof EngineCall.Describe)
+                    .filter(its -> its.timeoutAt() - timeoutMs(its.call().call()) <= now - 2_000)
+                    .findFirst().ifPresent(this::finish);
+        }
+        assertEquals(8, hanging.stream().filter(its -> hangs.test(its.call().call())).count());
+        assertEquals("", reported());
     }
 
     /// The engine stops one container after another, and their calls time out meanwhile.
@@ -266,7 +285,8 @@ class HungTasksTest extends SteppedAgent {
             if (!(open.removeFirst() instanceof AgentOutput.Call made)) {
                 continue;
             }
-            if (subject(made.call()).startsWith("hung") && hangs.test(made.call())) {
+            boolean isSlow = describesSlowly && made.call() instanceof EngineCall.Describe;
+            if (isSlow || subject(made.call()).startsWith("hung") && hangs.test(made.call())) {
                 hanging.add(new Hanging(made, now + timeoutMs(made.call())));
             } else {
                 open.addAll(step(new AgentInput.CallFinished(made.callId(), perform(made.call()))));
