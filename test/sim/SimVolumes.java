@@ -23,8 +23,8 @@ public final class SimVolumes {
 
     /// The named volumes that the engine has created.
     private final SortedMap<String, Volume.Driver> created = new TreeMap<>();
-    /// The copies of a move on which no container has started. They are not listed.
-    public final TreeSet<String> unused = new TreeSet<>();
+    /// The copies of a move on which no container has started.
+    private final TreeSet<String> unused = new TreeSet<>();
     private final Runnable onChange;
 
     /// `onChange` runs when a named volume is created or removed.
@@ -34,8 +34,19 @@ public final class SimVolumes {
 
     SortedMap<String, Volume.Driver> listed() {
         TreeMap<String, Volume.Driver> listed = new TreeMap<>(created);
-        unused.forEach(listed::remove);
+        unused.forEach(name -> listed.put(name, created.get(name).withUnused(true)));
         return listed;
+    }
+
+    /// Takes a whole copy of a move.
+    public void onCopied(String name) {
+        create(name, "", new TreeMap<>());
+        unused.add(name);
+        onChange.run();
+    }
+
+    public boolean isUnused(String name) {
+        return unused.contains(name);
     }
 
     /// Creates a volume, unless one has its name.

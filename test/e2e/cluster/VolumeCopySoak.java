@@ -93,6 +93,22 @@ class VolumeCopySoak {
         assertEquals("target", inside(2, "kept", "cat /d/*"));
     }
 
+    /// The container cannot be created on the target, so the move is undone after the copy.
+    @Test void wholeCopyOfAnUndoneMoveKeepsWhatAContainerWroteToIt() throws IOException {
+        Path file = Files.writeString(cluster.node(1).dir().resolve("needed"), "");
+        create("undone", " --mount type=bind,readonly,dst=/n,src=" + file, "echo one >a");
+        Files.delete(file);
+        assertTrue(move("", "undone", 2).err().contains("It keeps its home"));
+        Files.writeString(file, "");
+        String write = "echo mine >>/d/b; cat /d/*";
+        cluster.engine(2).docker("run", "--rm", "-v", "undone:/d", "busybox:lab", "sh", "-c", write)
+                .ok();
+        String refusal = move("", "undone", 2).err();
+        assertTrue(refusal.contains("has an old copy of volume undone"), refusal);
+        assertEquals("one\nmine\nmine", cluster.engine(2).docker("run", "--rm", "-v", "undone:/d",
+                "busybox:lab", "sh", "-c", write).ok().text());
+    }
+
     @Test void emptyPathIsRefusedBeforeTheTaskStops() throws IOException {
         Path dir = Files.createDirectory(cluster.node(2).dir().resolve("bound"));
         create("bound", " --mount type=bind,dst=/b,src=" + dir, "echo one >a");

@@ -51,11 +51,10 @@ record MoveOperation(VolumeWorld world, RandomGenerator random, String service, 
 
     /// An old copy must end a move. Then the operator removes it, like any other.
     private void clearTarget(String volume) {
-        if (to.engine.volumes().unused.contains(volume)) {
-            return;
-        }
         boolean isOld = world.cluster.leader().orElseThrow().view().volume(to.node, volume)
                 .filter(Volume::isReported).filter(Volume::stale).isPresent();
+        Violation.unless(isOld || !to.engine.volumes().isUnused(volume),
+                "the copy of an undone move counts as current");
         if (isOld && world.oracle.newestRow(to, volume).isPresent()) {
             move(to);
             Violation.unless(awaitEnd().str("Error").contains("old copy"), "an old copy is used");

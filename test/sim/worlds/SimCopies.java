@@ -35,7 +35,8 @@ final class SimCopies {
 
     EngineAnswer fetch(SimHost host, EngineCall.FetchVolumes call) {
         for (VolumeCopy.Item item : call.copy().volumes()) {
-            if (item.stale() && hasFiles(host, item)) {
+            boolean isOld = item.stale() || host.engine.volumes().isUnused(item.to());
+            if (isOld && hasFiles(host, item) && !streams.containsKey(call.task() + item.to())) {
                 return failed(VolumeCopy.oldCopy(item.to()));
             }
         }
@@ -49,8 +50,7 @@ final class SimCopies {
     }
 
     private boolean hasFiles(SimHost host, VolumeCopy.Item item) {
-        return oracle.newestRow(host, item.to()).isPresent()
-                && !host.engine.volumes().unused.contains(item.to());
+        return oracle.newestRow(host, item.to()).isPresent();
     }
 
     private EngineAnswer advance(SimHost host, TaskId task, VolumeCopy.Item item) {
@@ -79,7 +79,7 @@ final class SimCopies {
         Stream stream = streams.merge(key, new Stream(oracle.newestRow(source, from.volume()), 1),
                 (old, _) -> new Stream(old.row, old.calls + 1));
         if (stream.calls == CALLS) {
-            host.engine.volumes().unused.add(volume);
+            host.engine.volumes().onCopied(volume);
             oracle.onCopied(host, volume, stream.row);
         }
         return new EngineAnswer.InProgress("copying part " + stream.calls);

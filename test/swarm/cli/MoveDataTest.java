@@ -194,6 +194,35 @@ class MoveDataTest {
         assertEquals("b", site.hosts("db"));
     }
 
+    @Test void wholeCopyOfAnUndoneMoveIsAnOldCopy() {
+        site.finishCopy("b", "rows");
+        assertTrue(begin().copy().orElseThrow().volumes().getFirst().stale());
+    }
+
+    @Test void moveFromALostHomeNamesTheCopyOfAnUndoneMove() {
+        site.finishCopy("b", "rows");
+        leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
+        assertTrue(site.type("service move db.1 b").contains("starts on the files that b has"));
+        assertEquals(List.of(), site.problems().stream().filter(text -> text.contains("rows"))
+                .toList());
+    }
+
+    @Test void lateReportOfACopyDoesNotMakeTheNewHomeOld() {
+        site.type("service move db.1 b");
+        site.finishCopy("b", "rows");
+        assertEquals(List.of(), site.problems());
+    }
+
+    @Test void oldCopyStaysOldWhenItIsMoved() {
+        site.create("worker", ROWS);
+        site.type("service scale worker=0");
+        site.type("service move db.1 b");
+        site.type("service scale worker=1");
+        site.type("service move worker.1 c");
+        assertTrue(site.problems().toString().contains("worker.1 uses volume rows on c, but the "
+                + "volume of that name on b has other data"), site.problems().toString());
+    }
+
     @Test void noCopyOnlyChangesTheHome() {
         assertEquals("db.1\n", site.type("service move --no-copy db.1 b"));
         assertEquals("b", site.hosts("db"));

@@ -144,6 +144,13 @@ final class VolumeSite {
         pass(2);
     }
 
+    /// Lets a host list the whole copy of a move, on which no task has started.
+    void finishCopy(String host, String name) {
+        engines.get(swarm.id(host)).put(name,
+                Volume.Driver.of("local", new TreeMap<>()).withUnused(true));
+        pass(2);
+    }
+
     void removeVolume(String host, String name) {
         engines.get(swarm.id(host)).remove(name);
     }

@@ -25,14 +25,15 @@ import swarm.core.store.View;
 
 /// Keeps the homes of slots and the copies of volumes in agreement:
 ///
-/// - The copy that a slot has left is stale, and the one in its new home is not.
+/// - The copy that a slot has left is stale, and the one in its new home is not. A move that takes
+///   the data along has stored the latter, see [swarm.core.slots.SlotRelocation].
 /// - A slot that gets a home takes over the homes that were given up there. If their slots were
 ///   wanted again, they would otherwise return to a volume that is in use, or has been moved.
 /// - The home of a removed service ends when its volumes are removed.
 public final class HomeLoop implements ControlLoop {
     /// A change that this loop has yet to follow.
     private sealed interface Event {
-        record Moved(String volume, NodeId from, NodeId to) implements Event { }
+        record Moved(String volume, NodeId from, Optional<NodeId> to) implements Event { }
 
         record GotHome(SlotRecord slot) implements Event { }
 
@@ -53,12 +54,18 @@ public final class HomeLoop implements ControlLoop {
     private void onSlot(SlotRecord before, SlotRecord after) {
         boolean moved = !before.home().equals(after.home());
         if (moved) {
+            Optional<NodeId> to = Optional.of(after.node()).filter(node -> !copiesTo(node, before));
             before.volumes().stream().filter(after.volumes()::contains).forEach(volume ->
-                    events.add(new Event.Moved(volume, before.node(), after.node())));
+                    events.add(new Event.Moved(volume, before.node(), to)));
         }
         if (moved || !before.sources().equals(after.sources())) {
             events.add(new Event.GotHome(after));
         }
+    }
+
+    private static boolean copiesTo(NodeId node, SlotRecord slot) {
+        return slot.roles().flatMap(roles -> roles.home().relocation())
+                .filter(move -> move.error().isEmpty() && move.target().equals(node)).isPresent();
     }
 
     /// Returns the changes of one event, because two events may concern one object.
@@ -82,7 +89,7 @@ public final class HomeLoop implements ControlLoop {
 
     private static List<Change> mark(Event.Moved move, View view) {
         List<Change> changes = new ArrayList<>();
-        for (NodeId id : List.of(move.from, move.to)) {
+        for (NodeId id : Stream.concat(Stream.of(move.from), move.to.stream()).toList()) {
             view.node(id).map(node -> new Copy(move.volume, node, view))
                     .flatMap(copy -> copy.mark(id.equals(move.from))).ifPresent(changes::add);
         }

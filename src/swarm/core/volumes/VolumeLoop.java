@@ -99,16 +99,22 @@ public final class VolumeLoop implements ControlLoop {
             Optional<Volume.Driver> reported, View view) {
         Optional<Volume> stored = view.volume(node, name);
         if (stored.isEmpty()) {
-            return reported.map(Volume.expected(node, name)::withDriver).map(Change.Create::new);
+            return reported.map(driver -> asReported(Volume.expected(node, name), driver, view))
+                    .map(Change.Create::new);
         }
         Volume volume = stored.get();
         if (reported.isEmpty()) {
             return isAwaited(volume, view) ? Optional.empty() : stored.map(Change.Delete::of);
         }
-        if (reported.equals(volume.driver())) {
-            return Optional.empty();
-        }
-        return Optional.of(new Change.Update(volume.withDriver(reported.get())));
+        return Optional.of(asReported(volume, reported.get(), view))
+                .filter(next -> !next.equals(volume)).map(Change.Update::new);
+    }
+
+    /// The copy of a move is stale unless its slot has arrived, because the move may be undone.
+    private static Volume asReported(Volume volume, Volume.Driver driver, View view) {
+        boolean lacksSlot = driver.unused()
+                && view.slotRecordsWithVolume(volume.name(), volume.node()).isEmpty();
+        return volume.withDriver(driver.withUnused(false)).withStale(volume.stale() || lacksSlot);
     }
 
     /// Returns whether the engine has yet to create the volume, for a task or for a moved slot.

@@ -260,7 +260,7 @@ final class SlotAddressesTest {
         Node self = new Node(new NodeId("n8"), Version.NONE, former.createdAt(), former.createdAt(),
                 former.spec(), former.description(), former.status(), Optional.empty());
         TreeMap<String, Volume.Driver> volumes = new TreeMap<>();
-        volumes.put("rows1", new Volume.Driver(Volume.Driver.LOCAL, 0, false, false));
+        volumes.put("rows1", new Volume.Driver(Volume.Driver.LOCAL, 0, false, false, false));
         leader.apply(new RestoredHost("n9", volumes).succeed(former, self, leader.view)
                 .toArray(Change[]::new));
         leader.elect();

@@ -62,7 +62,8 @@ class AgentMessageTest {
                 new AgentMessage.RoutesApplied("s", 4),
                 new AgentMessage.HostsProbed("s", List.of(new NodeId("n2")), List.of()),
                 new AgentMessage.UpdateVolumes("s",
-                        new TreeMap<>(Map.of("rows", new Volume.Driver("local", 7, true, false)))),
+                        new TreeMap<>(Map.of("rows",
+                                new Volume.Driver("local", 7, true, false, false)))),
                 new AgentMessage.NoImage("stream"));
         for (AgentMessage.ToManager message : all) {
             assertEquals(message, AgentMessage.ToManager.fromBytes(message.toBytes(Since.RELEASE)));

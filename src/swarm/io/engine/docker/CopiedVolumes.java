@@ -26,13 +26,14 @@ import swarm.json.Json;
 /// ```text
 /// file         the volumes                 they are
 /// ID.partial   may lack files              deleted, unless they are being written
-/// ID.whole     have all files, on disk     replaced by a later move: this one may have been undone
+/// ID.whole     have all files, on disk     reported as unused: the move may have been undone
 /// none         were started on             the user's, like any other
 /// ```
 ///
-/// Invariants: the file is durable before the first volume exists. A volume with a file is not
-/// reported, and no container starts on a partial one. A file is used because a label cannot
-/// change, and a prune would remove a container or a further volume.
+/// Invariants: the file is durable before the first volume exists. A partial volume is not
+/// reported, and no container starts on it. No other is deleted, because a container that is not a
+/// task may have written to it. A file is used because a label cannot change, and a prune would
+/// remove a container or a further volume.
 final class CopiedVolumes {
     static final String UNFINISHED = "one of its volumes is an unfinished copy of `swarm service "
             + "move`, which is still being written or cannot be removed";
@@ -45,7 +46,7 @@ final class CopiedVolumes {
     /// The tasks whose partial volumes a thread writes or deletes. No other touches them.
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
-    /// `onChange` is called when volumes become the user's, for which the engine has no event.
+    /// `onChange` is called when volumes change their state, for which the engine has no event.
     CopiedVolumes(DockerApi api, Path dir, Runnable onChange) {
         this.api = api;
         this.dir = dir;
@@ -102,17 +103,17 @@ final class CopiedVolumes {
         if (has(task, PARTIAL)) {
             Files.move(file(task, PARTIAL), file(task, WHOLE), StandardCopyOption.ATOMIC_MOVE);
             force(dir);
+            onChange.run();
         }
     }
 
-    /// Deletes the volumes of a task on which nothing has started. The caller has the claim.
+    /// Deletes the volumes of a task if they are partial. The caller has the claim.
     void discard(String task) throws IOException {
-        if (has(task, PARTIAL) || has(task, WHOLE)) {
+        if (has(task, PARTIAL)) {
             for (String name : volumesOf(task)) {
                 remove(name);
             }
-            Files.deleteIfExists(file(task, PARTIAL));
-            Files.deleteIfExists(file(task, WHOLE));
+            Files.delete(file(task, PARTIAL));
         }
     }
 
@@ -128,15 +129,21 @@ final class CopiedVolumes {
         api.call(VolumeHolder.SLOW, "DELETE", "/volumes/" + Request.escaped(name)).expect(204, 404);
     }
 
-    /// Returns a list of volumes without those that have a file. Also deletes what a crash or a
-    /// failure has left.
+    /// Returns a list of volumes without the partial ones. Also deletes what a crash or a failure
+    /// has left.
     EngineAnswer finishedOf(EngineAnswer listed) throws IOException {
         if (!(listed instanceof EngineAnswer.Volumes(var all))) {
             return listed;
         }
         TreeMap<String, Volume.Driver> finished = new TreeMap<>(all);
         for (String task : tasks()) {
-            volumesOf(task).forEach(finished::remove);
+            for (String name : volumesOf(task)) {
+                if (isWhole(task)) {
+                    finished.computeIfPresent(name, (_, driver) -> driver.withUnused(true));
+                } else {
+                    finished.remove(name);
+                }
+            }
             sweep(task);
         }
         return new EngineAnswer.Volumes(finished);
@@ -179,8 +186,9 @@ final class CopiedVolumes {
             return;
         }
         try {
-            if (has(task, PARTIAL) || volumesOf(task).isEmpty()) {
-                discard(task);
+            discard(task);
+            if (volumesOf(task).isEmpty()) {
+                Files.deleteIfExists(file(task, WHOLE));
             }
         } catch (IOException stays) {
             // The file stays too, so the volumes are not used, and the next list tries again.

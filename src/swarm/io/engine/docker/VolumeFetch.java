@@ -94,9 +94,7 @@ final class VolumeFetch {
 
     private void discard() {
         try {
-            if (!copies.isWhole(task)) {
-                copies.discard(task);
-            }
+            copies.discard(task);
         } catch (IOException stays) {
             // The volumes still count as partial, and the next list of volumes deletes them.
         }
@@ -139,12 +137,12 @@ final class VolumeFetch {
     /// Returns whether this node has no files of the user in a volume.
     private boolean lacks(VolumeCopy.Item item) throws IOException {
         Optional<Json.Obj> volume = VolumeHolder.volume(api, item.to());
-        if (volume.isEmpty() || copies.isUnused(volume.get()) || copies.isPartial(volume.get())) {
+        if (volume.isEmpty() || copies.isPartial(volume.get())) {
             return true;
         }
         try (VolumeHolder holder = VolumeHolder.of(api, item.to())) {
             if (!holder.isEmpty()) {
-                if (item.stale()) {
+                if (item.stale() || copies.isUnused(volume.get())) {
                     throw new IOException(VolumeCopy.oldCopy(item.to()));
                 }
                 return false;
@@ -177,9 +175,8 @@ final class VolumeFetch {
         report("copying volume " + item.from() + " from " + call.copy().source());
         byte head = frames.head();
         Optional<Json.Obj> present = VolumeHolder.volume(api, item.to());
-        boolean isOurs = present.filter(old -> copies.isUnused(old) || copies.isPartial(old))
-                .isPresent();
-        if (present.isPresent() && !isOurs && head != VolumeFrames.FILES) {
+        boolean isUsers = present.filter(old -> !copies.isPartial(old)).isPresent();
+        if (isUsers && head != VolumeFrames.FILES) {
             return;
         }
         if (!lacks(item)) {
