@@ -387,8 +387,9 @@ public final class DockerNetworks implements AutoCloseable {
                 Json.obj().with("network", Json.arr(names)));
     }
 
+    /// A list of networks waits for the starts in progress, which is long on a small host.
     private EngineResponse list(String target, Json.Obj filters) throws IOException {
-        return api.ask(target + Request.escaped(filters.text()));
+        return api.call(CALL, "GET", target + Request.escaped(filters.text()));
     }
 
     /// A network that is still in use is refused, and stays.
