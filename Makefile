@@ -36,8 +36,10 @@ CLASSES := build/classes
 TESTS   := build/test-classes
 CACHES  := build/caches/swarm.jar
 SOURCES := $(shell find src -name '*.java')
-CARRIED := $(wildcard src/install/* man/*.[1-9])
-TESTED  := $(shell find test -name '*.java')
+ROFF    := $(wildcard man/roff/*.java)
+MANUAL  := $(wildcard man/*.md) $(ROFF)
+CARRIED := $(wildcard src/install/*)
+TESTED  := $(shell find test -name '*.java') $(ROFF)
 
 JUNIT_VERSION := 1.13.4
 JUNIT_SHA256  := 3fdfc37e29744a9a67dd5365e81467e26fbde0b7aa204e6f8bbe79eeaa7ae892
@@ -178,11 +180,11 @@ soak: build/tests.stamp $(CACHES) ## run what is too long for CI, or continue it
 tidy: build/tests.stamp   ## check the rules of src/STYLE.md
 	@$(RUN) tidy.TidySlow tidy.TidyTest tidy.PurityTest tidy.TripTest
 
-man:                      ## check that the manual pages format without a warning
-	@for page in man/*.[1-9]; do \
+man: build/man.stamp      ## turn man/*.md into build/man, and check that the pages format without a warning
+	@for page in build/man/*; do \
 		MANWIDTH=80 man --warnings -E UTF-8 -l -Tutf8 -Z "$$page" 2>&1 >/dev/null \
 		| sed "s|^|$$page: |" | grep . && exit 1; \
-	done; echo "manual pages: $$(ls man/*.[1-9] | wc -l), no warnings"
+	done; echo "manual pages: $$(ls build/man | wc -l), no warnings"
 
 ## Long runs
 
@@ -217,10 +219,11 @@ endef
 
 # The jar: files in sorted order with one fixed date, so that equal sources give equal bytes. It
 # carries the installer and the manual, whose changes need no compiler.
-swarm.jar: $(SOURCES) Makefile $(CARRIED)
-	@$(if $(filter-out $(CARRIED),$?),$(COMPILE),$(if $(wildcard $(CLASSES)),,$(COMPILE)))
+swarm.jar: $(SOURCES) Makefile $(CARRIED) $(MANUAL) | build/man.stamp
+	@$(if $(filter-out $(CARRIED) $(MANUAL),$?),$(COMPILE),$(if $(wildcard $(CLASSES)),,$(COMPILE)))
 	@rm -rf $(CLASSES)/META-INF && mkdir -p $(CLASSES)/META-INF/install
 	@tar -cf - $(CARRIED) | tar -C $(CLASSES)/META-INF/install -xf -
+	@cp -R build/man $(CLASSES)/META-INF/install
 	@printf 'Main-Class: swarm.Main\nImplementation-Version: $(VERSION)\nCreated-By: make\n' \
 		> build/manifest
 	@echo 'Enable-Native-Access: ALL-UNNAMED' >> build/manifest
@@ -229,6 +232,13 @@ swarm.jar: $(SOURCES) Makefile $(CARRIED)
 		--manifest ../manifest @../entries
 	@mv build/swarm.jar $@
 	@echo "made swarm.jar: $$(wc -c < $@) bytes, with $(JDK)"
+
+# The manual in roff, for `man`.
+build/man.stamp: $(MANUAL)
+	@rm -rf build/man build/roff && mkdir -p build/man
+	@$(JAVAC) --release 25 -d build/roff $(ROFF)
+	@$(JAVA) -cp build/roff roff.Manual man build/man
+	@touch $@
 
 build/tests.stamp: $(JUNIT) $(SOURCES) Makefile $(TESTED) | swarm.jar
 	@rm -rf $(TESTS) && mkdir -p $(TESTS)

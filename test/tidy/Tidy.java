@@ -17,8 +17,9 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/// Checks the rules of src/STYLE.md in `src`, `test` and `examples` of a tree, and returns the
-/// violations. An example counts as an edge of `src`, but its uses keep no code of `src` alive.
+/// Checks the rules of src/STYLE.md in `src`, `test`, `examples` and `man` of a tree, and returns
+/// the violations. An example counts as an edge of `src`, but its uses keep no code of `src` alive.
+/// The manual's converter counts as an example.
 ///
 /// The idea: some rules are checked on lines, some on the compiler's syntax trees and types, and
 /// some, such as unused code, on all trees together. Every numbered rule is checked here or in
@@ -64,7 +65,7 @@ public final class Tidy {
 
     private List<Path> files() throws IOException {
         List<Path> files = new ArrayList<>();
-        for (String top : List.of("src", "test", "examples")) {
+        for (String top : List.of("src", "test", "examples", "man")) {
             if (Files.isDirectory(root.resolve(top))) {
                 try (Stream<Path> found = Files.walk(root.resolve(top))) {
                     files.addAll(found.filter(f -> f.toString().endsWith(".java"))
@@ -138,7 +139,7 @@ public final class Tidy {
     }
 
     private static boolean example(String place) {
-        return place.startsWith("examples/");
+        return place.startsWith("examples/") || place.startsWith("man/");
     }
 
     private String place(Path file) {

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import run.TestPaths;
 
 /// The root certificate is replaced while the swarm runs. Every node gets a certificate from the
 /// new root before the old root is dropped, and no task is interrupted.
@@ -43,8 +42,7 @@ class CaSlow {
     /// The steps are the examples in swarm-security(7).
     @Test
     void workerLearnsNoKeysAndTheStepsAfterALossReplaceThem() throws IOException {
-        String page = Files.readString(
-                TestPaths.dir().resolveSibling("man/swarm-security.7"));
+        String page = Document.read("man/swarm-security.7.md");
         try (TestCluster cluster = TestCluster.of(1, 1)) {
             Lab manager = cluster.node(0);
             Lab worker = cluster.node(1);
@@ -57,9 +55,9 @@ class CaSlow {
             }
             List<String> lostTokens = List.of(cluster.token("worker"), cluster.token("manager"));
             String lostRoot = manager.swarm("ca").ok().text();
-            String[] examples = page.split("\n\\.E[XE]\n");
-            manager.shell(onTheManager(Document.plain(examples[1]), cluster)).ok();
-            manager.shell(Document.plain(examples[3])).ok();
+            List<String> examples = Document.examples(Document.section(page, "AFTER A LOSS"));
+            manager.shell(onTheManager(examples.get(0), cluster)).ok();
+            manager.shell(examples.get(1)).ok();
             assertEquals(Set.of(manager.nodeId(), cluster.id(1)), cluster.states(0).keySet());
             assertNotEquals(cluster.id(0), manager.nodeId(), "the id follows from the lost key");
             String root = manager.swarm("ca").ok().text();

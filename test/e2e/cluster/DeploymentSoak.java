@@ -12,7 +12,6 @@ import e2e.examples.Document;
 import e2e.upgrade.ReleasedJar;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
@@ -119,9 +118,9 @@ class DeploymentSoak {
     }
 
     @Test void pipelineOfTheGuideStopsAtTheStepThatFails() throws IOException {
-        Path page = TestPaths.dir().resolveSibling("man/swarm-guide.7");
-        String script = "cd " + lab.dir() + "\n" + Document.plain(Files.readString(page))
-                .replaceFirst("(?s).*deploy.sh :\n.PP\n.EX\n(.*?)\n.EE\n.*", "$1")
+        String recipe =
+                Document.section(Document.read("man/swarm-guide.7.md"), "DEPLOY FROM A PIPELINE");
+        String script = "cd " + lab.dir() + "\n" + Document.examples(recipe).getFirst()
                 .replace("busybox", "--no-resolve-image busybox:lab")
                 .replace("stack deploy", "stack deploy --resolve-image=never");
         writeStack("1", "rollback");

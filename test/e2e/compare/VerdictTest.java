@@ -6,13 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import e2e.compare.Observation.Container;
 import e2e.compare.Script.Operation;
 import e2e.compare.Script.Step;
+import e2e.examples.Document;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import run.TestPaths;
 
 /// From journals to harms, and from the harms of both swarms to failures.
 class VerdictTest {
@@ -35,9 +34,9 @@ class VerdictTest {
     }
 
     @Test void manualNamesEachDifference() throws IOException {
-        String page = Files.readString(TestPaths.dir().resolve("../man/swarm.1"));
-        String section = (page.split("\\.SH COMING")[1].split("\\.SH")[0]
-                + page.split("\\.SH DIFFERENCES")[1].split("\\.SH")[0]).replace('\n', ' ');
+        String page = Document.read("man/swarm.1.md");
+        String section = (Document.section(page, "COMING FROM DOCKER")
+                + Document.section(page, "DIFFERENCES FROM DOCKER")).replaceAll("\\s+", " ");
         for (Verdict.Difference difference : Verdict.Difference.values()) {
             assertTrue(section.contains(difference.words), difference.words);
         }

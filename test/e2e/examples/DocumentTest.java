@@ -18,9 +18,9 @@ class DocumentTest {
 
     @Test
     void examplesOfAManualPageAreScripts() throws IOException {
-        Document page = Document.manual(file(".SH NAME\n.EX\nno\n.EE\n.SH EXAMPLES\nText\n.EX\n"
-                + "swarm service create \\-\\-name web busybox:lab\n.EE\n.SH SEE ALSO\n"));
-        assertEquals(List.of("swarm service create --name web busybox:lab\n"), page.scripts());
+        Document page = Document.manual(file("# a\n```\nno\n```\n## EXAMPLES\nText\n```sh\n"
+                + "swarm service create --name web busybox:lab\n```\n## MORE\n```\nno\n```\n"));
+        assertEquals(List.of("swarm service create --name web busybox:lab"), page.scripts());
     }
 
     @Test

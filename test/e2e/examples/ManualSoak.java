@@ -28,7 +28,7 @@ class ManualSoak {
 
     static List<Document> documents() throws IOException {
         List<Document> documents = new ArrayList<>();
-        for (Path page : files("man", "*.1")) {
+        for (Path page : files("man", "*.1.md")) {
             documents.add(Document.manual(page));
         }
         for (Path example : files("examples", "[0-9]*.sh")) {

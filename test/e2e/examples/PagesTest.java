@@ -1,5 +1,7 @@
 package e2e.examples;
 
+import static e2e.examples.Document.read;
+import static e2e.examples.Document.section;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -21,12 +23,13 @@ class PagesTest {
     @Test void manualListsEachKindOfProblemAndMarksAdvice() throws IOException {
         List<String> kinds = Stream.of(Problem.Kind.values()).map(kind -> kind.of(""))
                 .map(problem -> problem.kind() + (problem.advice() ? " *" : "")).sorted().toList();
-        assertEquals(kinds, find("(?m)^([a-z_ *]+)\\|", section("man/swarm-problems.7", "KINDS")));
+        String tables = section(read("man/swarm-problems.7.md"), "KINDS").replaceAll("[`\\\\]", "");
+        assertEquals(kinds, find("(?m)^\\| ([a-z_ *]+) \\|", tables));
     }
 
     @Test void troubleshootingQuotesMessagesOfTheProgram() throws IOException {
         List<String> missing =
-                find("\\\\\\(lq(.*?)\\\\\\(rq", section("man/swarm-guide.7", "TROUBLESHOOTING"));
+                find("“(.*?)”", section(read("man/swarm-guide.7.md"), "TROUBLESHOOTING"));
         for (Path file : sources("src")) {
             String joined = Files.readString(file).replaceAll("\"\\s+\\+ \"", "");
             missing.removeIf(joined::contains);
@@ -35,7 +38,8 @@ class PagesTest {
     }
 
     @Test void promisesOfSecurityNameExistingTests() throws IOException {
-        assertTestsExist(find("(?m)^\\.\\\\\" (\\S+)$", read("man/swarm-security.7")));
+        List<String> comments = find("<!-- (\\w+\\.\\w.*) -->", read("man/swarm-security.7.md"));
+        assertTestsExist(find("(\\S+)", String.join(" ", comments)));
     }
 
     @Test void faultsNameExistingTests() throws IOException {
@@ -61,14 +65,6 @@ class PagesTest {
         assertFalse(found.isEmpty(), pattern);
         found.sort(null);
         return found;
-    }
-
-    private static String section(String page, String title) throws IOException {
-        return find("(?s)\n\\.SH " + title + "\n(.*?)\n\\.SH ", read(page)).getFirst();
-    }
-
-    private static String read(String page) throws IOException {
-        return Document.plain(Files.readString(ROOT.resolve(page)));
     }
 
     private static List<Path> sources(String folder) throws IOException {

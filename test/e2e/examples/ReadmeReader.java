@@ -40,10 +40,8 @@ public record ReadmeReader(String address, Hosts hosts) {
 
     /// Returns the first example in a section of the guide.
     public static String recipe(String title) throws IOException {
-        Matcher block = Pattern.compile("(?s)\\.SH " + title + "\n.*?\\.EX\n(.*?)\\.EE")
-                .matcher(Files.readString(PAGE.resolveSibling("man/swarm-guide.7")));
-        assertTrue(block.find(), title);
-        return Document.plain(block.group(1));
+        String section = Document.section(Document.read("man/swarm-guide.7.md"), title);
+        return Document.examples(section).getFirst() + "\n";
     }
 
     public void type(String session) throws IOException {

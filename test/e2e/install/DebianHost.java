@@ -32,7 +32,7 @@ record DebianHost(TestNetwork net, int number, Path dir) {
     }
 
     /// Returns the first group of a pattern in a page.
-    static String find(String page, String pattern) throws IOException {
+    private static String find(String page, String pattern) throws IOException {
         Matcher found = Pattern.compile(pattern, Pattern.DOTALL)
                 .matcher(Files.readString(ROOT.resolve(page)));
         assertTrue(found.find(), page + " has " + pattern);
@@ -42,8 +42,8 @@ record DebianHost(TestNetwork net, int number, Path dir) {
     /// Starts a new host, installs it as swarm(1) says, and gives it the image `busybox`.
     void installFromClone() throws IOException {
         startWithClone("test");
-        String commands = find("man/swarm.1", "# In a clone on each host:\n(.*?)\n\\.EE");
-        for (String line : Document.plain(commands).lines().toList()) {
+        String commands = Document.block("man/swarm.1.md", "# In a clone on each host:");
+        for (String line : commands.lines().skip(1).toList()) {
             sh("cd swarm; " + line);
         }
         sh(IMAGE);

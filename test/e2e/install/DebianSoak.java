@@ -1,6 +1,5 @@
 package e2e.install;
 
-import static e2e.install.DebianHost.find;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +9,7 @@ import e2e.Lab;
 import e2e.TempDirectory;
 import e2e.TestEngine;
 import e2e.TestNetwork;
+import e2e.examples.Document;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,8 +76,8 @@ class DebianSoak {
 
     /// Returns the example in a subsection of swarm-net(7).
     private static String manual(String title) throws IOException {
-        return find("man/swarm-net.7", "\n\\.SS " + title + "\n.*?\\.EX\n(.*?)\n\\.EE")
-                .replace("\\-", "-").replace("\\e", "\\");
+        return Document.examples(Document.section(Document.read("man/swarm-net.7.md"), title))
+                .getFirst();
     }
 
     /// Requests a page that many times, and returns whether each request was answered.

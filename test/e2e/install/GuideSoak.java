@@ -30,7 +30,7 @@ import run.TestPaths;
 /// the page. Only addresses and tokens are replaced. Each test leaves the site for the next one.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GuideSoak {
-    static final Path PAGE = TestPaths.dir().resolveSibling("man/swarm-guide.7");
+    static final Path PAGE = TestPaths.dir().resolveSibling("man/swarm-guide.7.md");
     /// The title of the recipe by which the hosts are installed.
     static final String BUNDLE = "HOSTS WITHOUT JAVA";
     private static final Path CACHE = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME",

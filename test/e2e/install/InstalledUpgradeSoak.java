@@ -139,16 +139,13 @@ class InstalledUpgradeSoak {
 
     /// Types the page's example that begins with these words.
     private void type(int number, String beginning, String version) throws IOException {
-        String example = DebianHost.find("man/swarm-upgrade.7",
-                "\\.EX\n(\\Q" + beginning.replace("-", "\\-") + "\\E.*?)\n\\.EE");
-        install(number, Document.plain(example), version);
+        install(number, Document.block("man/swarm-upgrade.7.md", beginning), version);
     }
 
     /// Types the guide's steps on node3, in the folder that has the bundle of this version.
     private void installBundle(String folder, String version) throws IOException {
-        String example =
-                DebianHost.find("man/swarm-guide.7", "\\.EX\n(all\\$ mkdir bundle.*?)\n\\.EE");
-        install(3, "cd " + folder + "\n" + Document.plain(example).replace("all$ ", ""), version);
+        String example = Document.block("man/swarm-guide.7.md", "all$ mkdir bundle");
+        install(3, "cd " + folder + "\n" + example.replace("all$ ", ""), version);
     }
 
     /// After the commands the unit's daemon has the version, and the next host may follow.

@@ -1,6 +1,5 @@
 package e2e.install;
 
-import e2e.examples.Document;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ import java.util.stream.Stream;
 /// prompts has commands, each after its hosts, and some lines of their output. Others only show.
 record Recipe(String title, List<Command> commands) {
     private static final Pattern EXAMPLE =
-            Pattern.compile("(?ms)^(?:\\.IR (\\S+) :\n\\.PP\n)?\\.EX\n(.*?)^\\.EE$");
+            Pattern.compile("(?ms)(?:`(/\\S+|\\w+\\.\\w+)`:\n\n)?^```\\w*\n(.*?)^```$");
     private static final String PROMPT = "(?m)^(?=(all|node[\\d,]+)\\$ )";
     private static final Pattern READS = Pattern.compile(
             "(curl|swarm status|docker ps|\\w+ (node|service) (ls|inspect)|.* cluster info)\\b.*");
@@ -46,7 +45,7 @@ record Recipe(String title, List<Command> commands) {
 
     /// Returns the sections that have commands.
     static List<Recipe> read(Path page) throws IOException {
-        return Stream.of(Document.plain(Files.readString(page)).split("\n\\.SH "))
+        return Stream.of(Files.readString(page).split("\n## "))
                 .map(Recipe::parse).filter(recipe -> !recipe.commands.isEmpty()).toList();
     }
 

@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import e2e.Lab;
+import e2e.examples.Document;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import run.TestPaths;
 
 /// The status names the settings of a host that stop traffic, and their remedies work.
 class HostSlow extends RoutedHosts {
@@ -24,8 +22,7 @@ class HostSlow extends RoutedHosts {
 
     @Order(1)
     @Test void taskReachesItsHostWithTheRuleOfTheGuide() throws IOException {
-        Path guide = TestPaths.dir().resolveSibling("man/swarm-guide.7");
-        String rule = Files.readString(guide).replace("\\-", "-")
+        String rule = Document.read("man/swarm-guide.7.md")
                 .replaceFirst("(?s).*(iptables -I INPUT -i br-vx[^\n]*).*", "$1");
         String ask = "timeout 2 nc host.docker.internal 5432";
         net.sh(0, "iptables -A INPUT -p tcp --dport 5432 -j DROP; "

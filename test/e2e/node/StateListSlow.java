@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
+import e2e.examples.Document;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,17 +13,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import run.TestPaths;
 
 /// swarm-state(5) lists the files that a node creates, with the correct permissions.
 class StateListSlow {
-    private static final Path ROOT = TestPaths.dir().getParent();
-    private static final Pattern ROW = Pattern.compile("(?m)^([\\w./, \\\\-]+)\\|T\\{$");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| ([\\w./, `-]+) \\|");
 
     @Test
     void manualListsTheFilesOfANode() throws IOException {
-        List<String> listed = ROW.matcher(Files.readString(ROOT.resolve("man/swarm-state.5")))
-                .results().flatMap(row -> Stream.of(row.group(1).replace("\\", "").split(", ")))
+        String table = Document.section(Document.read("man/swarm-state.5.md"), "FILES");
+        List<String> listed = ROW.matcher(table)
+                .results().flatMap(row -> Stream.of(row.group(1).replace("`", "").split(", ")))
                 .toList();
         try (Lab lab = Lab.ofProcesses().init()) {
             lab.swarm("service", "create", "--name", "web", "--detach", "x", "sleep", "1d").ok();

@@ -34,7 +34,7 @@ class VersionTest {
     @Test
     void pagesShowIt() throws IOException {
         Path tests = TestPaths.dir();
-        String page = Files.readString(tests.resolveSibling("man/swarm.1"));
+        String page = Files.readString(tests.resolveSibling("man/swarm.1.md"));
         assertEquals(List.of(Program.VERSION), Pattern.compile("swarm (\\d[\\d.]*\\d)")
                 .matcher(page).results().map(found -> found.group(1)).distinct().toList());
         assertTrue(Files.readString(tests.resolveSibling("README.md"))

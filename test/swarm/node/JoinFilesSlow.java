@@ -21,7 +21,7 @@ import swarm.io.disk.StateDir;
 
 /// A join writes its files in the order of the table in swarm-state(5).
 class JoinFilesSlow {
-    private static final Path PAGE = TestPaths.dir().resolveSibling("man/swarm-state.5");
+    private static final Path PAGE = TestPaths.dir().resolveSibling("man/swarm-state.5.md");
 
     @Test void workerAndManagerWriteTheFilesOfTheManual(@TempDir Path dir)
             throws IOException, InterruptedException {
@@ -34,7 +34,7 @@ class JoinFilesSlow {
     }
 
     private static List<String> listed(String role) throws IOException {
-        return Pattern.compile("(?m)^(?:both|" + role + ")\\|([\\w.]+)/?\\|")
+        return Pattern.compile("(?m)^\\| (?:both|" + role + ") \\| `?([\\w.]+)/?`? \\|")
                 .matcher(Files.readString(PAGE)).results().map(row -> row.group(1)).toList();
     }
 

@@ -29,7 +29,7 @@ class ManualTest {
 
     private static List<String> page() throws IOException {
         Path tests = TestPaths.dir();
-        return Files.readAllLines(tests.resolveSibling("man").resolve("swarm-state.5"));
+        return Files.readAllLines(tests.resolveSibling("man").resolve("swarm-state.5.md"));
     }
 
     /// Returns the salt of the manual page instead of random numbers.
