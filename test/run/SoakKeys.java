@@ -29,7 +29,7 @@ final class SoakKeys {
             List.of("Makefile", "README.md", "examples", "man", "src", "test");
     /// The files that count only for the items that name them.
     private static final Pattern ONLY_IF_NAMED =
-            Pattern.compile("man/.*|.*\\.md|test/.*(Test|Slow|Soak)\\.java|test/sim/mutants\\.txt");
+            Pattern.compile(".*\\.md|test/.*(Test|Slow|Soak)\\.java|test/sim/mutants\\.txt");
     private static final Pattern MAKE = Pattern.compile("make(\", \"| )-C");
     private static final List<String> PLANTING =
             List.of("sim.Mutants", "sim.MutantVerdict", "sim.Detector");

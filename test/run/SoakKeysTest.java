@@ -22,12 +22,12 @@ class SoakKeysTest {
     private Path root;
 
     @BeforeEach void writeTree() throws IOException {
-        for (String file : List.of("Makefile", "README.md", "examples/lab.sh", "man/guide.7")) {
+        for (String file : List.of("Makefile", "README.md", "examples/lab.sh", "man/guide.7.md")) {
             append(file, "");
         }
         append("src/Vote.java", "");
         append("test/a/GuideSoak.java", "/// Unlike LessonSoak, or README.md.\nimport b.Reader;");
-        append("test/b/Reader.java", "read(\"test\", \"man/guide.7\")");
+        append("test/b/Reader.java", "read(\"test\", \"man/guide.7.md\")");
         append("test/a/LessonSoak.java", "list(\"examples/lessons\")");
         append("test/a/InstallSoak.java", "run(\"make\", \"-C\", root, \"install\")");
         append("test/a/VoteTest.java", "Oracle.check(\"a/peer.py\")");
@@ -39,8 +39,8 @@ class SoakKeysTest {
         "src/README.md, ''",
         "test/README.md, ''",
         "test/sim/mutants.txt, ''",
-        "man/guide.7, guide install",
-        "man/other.7, install",
+        "man/guide.7.md, guide install",
+        "man/other.7.md, install",
         "examples/lessons/1.md, lesson",
         "test/a/LessonSoak.java, lesson",
         "test/a/VoteTest.java, bug",
