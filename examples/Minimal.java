@@ -1,5 +1,6 @@
 import module java.base;
 import static swarm.json.JsonView.LOG;
+import swarm.ca.SigningKey;
 import swarm.core.model.Ids;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.Entry;
@@ -77,10 +78,99 @@ public final class Minimal {
         return slots.values().stream().filter(task -> task.node() == node && task.live()).toList();
     }
 
-    // 2. CONSENSUS. The managers elect a leader, which copies each entry to the others. An entry is
-    // committed once a majority has it on disk, and then every later leader has it. (Raft §5.4)
+    // 2. SCHEDULER. The leader compares the store with what is wanted, and proposes the difference.
+    // It keeps no plan, so a new leader continues from the store wherever the old one has stopped.
+    // `propose` appends a record to the log, from which it later reaches `apply` (part 4).
 
     static final SecureRandom RANDOM = new SecureRandom();
+
+    /// Shuts down the tasks that have no slot or no ready node. Then gives each slot without a live
+    /// task a new one, on the ready node with the fewest.
+    void schedule() {
+        for (Task task : slots.values()) {
+            boolean hasSlot = task.slot() <= services.get(task.service().name()).replicas();
+            if (task.live() && !(hasSlot && nodes.get(task.node()).ready())) {
+                propose("", task.with(State.SHUTDOWN));
+            }
+        }
+        TreeMap<Integer, Integer> load = new TreeMap<>();
+        nodes.values().stream().filter(Node::ready)
+                .forEach(node -> load.put(node.port(), liveTasksOn(node.port()).size()));
+        for (Service service : services.values()) {
+            for (int slot = 1; slot <= service.replicas() && !load.isEmpty(); slot++) {
+                String name = service.name() + "." + slot;
+                if (!slots.containsKey(name) || !slots.get(name).live()) {
+                    int node = Collections.min(load.keySet(), Comparator.comparing(load::get));
+                    load.merge(node, 1, Integer::sum);
+                    String id = name + "." + Ids.random(RANDOM);
+                    propose("", new Task(id, service, slot, node, State.ASSIGNED));
+                }
+            }
+        }
+    }
+
+    static final long DOWN_AFTER_MS = 10_000;
+    /// Each node's last heartbeat. It is not in the log: a new leader gives all the full time.
+    final TreeMap<Integer, Long> heardMs = new TreeMap<>();
+
+    /// A dead host and a cut cable look alike, so the tasks of a node that is down may still run.
+    void markIfSilent(Node node) {
+        heardMs.putIfAbsent(node.port(), Time.now());
+        if (node.ready() && Time.now() - heardMs.get(node.port()) > DOWN_AFTER_MS) {
+            propose("", new Node(node.port(), node.role(), false));
+        }
+    }
+
+    // 3. AGENT. Each node dials the leader once a second, reports its containers, and receives its
+    // tasks. It then makes the containers match them. Without a leader it waits, and they run on.
+
+    /// `ask` sends the report to the leader, whose `onHeartbeat` answers it (part 5).
+    void heartbeat() {
+        try {
+            TreeMap<String, State> found = containers();
+            List<Task> tasks = ask(new Heartbeat(self, found)).tasks();
+            List<Task> toStart = tasks.stream().filter(task ->
+                    task.state() == State.ASSIGNED && !found.containsKey(task.id())).toList();
+            tasks.forEach(task -> found.remove(task.id()));
+            if (!found.isEmpty()) { // one removal and one start, so the next heartbeat is in time
+                String stray = List.copyOf(found.keySet()).get(RANDOM.nextInt(found.size()));
+                docker("DELETE", "/containers/" + stray + "?force=1&v=1", Json.NULL);
+            }
+            if (!toStart.isEmpty()) {
+                launch(toStart.get(RANDOM.nextInt(toStart.size()))); // any, in case one fails
+            }
+        } catch (IOException failure) {
+            System.err.println("the agent tries again: " + failure.getMessage());
+        }
+    }
+
+    /// The container has the task's id as its name, and no capability, mount or network.
+    void launch(Task task) throws IOException {
+        docker("POST", "/containers/create?name=" + task.id(), Json.obj()
+                .with("Image", task.service().image()).with("Cmd", Json.arr(task.service().args()))
+                .with("Labels", Json.obj().with(label(), "").with("minimal", "" + self))
+                .with("HostConfig", Json.obj().with("NetworkMode", "none")
+                        .with("CapDrop", Json.arr(List.of("ALL")))));
+        docker("POST", "/containers/" + task.id() + "/start", Json.NULL);
+    }
+
+    /// Returns the containers with this node's label, by name. The agent touches no others.
+    TreeMap<String, State> containers() throws IOException {
+        String ours = "filters=" + Request.escaped("{\"label\":[\"" + label() + "\"]}");
+        TreeMap<String, State> found = new TreeMap<>();
+        for (Json each : docker("GET", "/containers/json?all=1&" + ours, Json.NULL).asArr()) {
+            found.put(each.asObj().texts("Names").getFirst().substring("/".length()),
+                    each.asObj().str("State").equals("running") ? State.RUNNING : State.FAILED);
+        }
+        return found;
+    }
+
+    /// The token's beginning tells this node from one with the same port in another swarm.
+    String label() { return "minimal." + token.substring(0, 6) + "." + self; }
+
+    // 4. CONSENSUS. The managers elect a leader, which copies each entry to the others. An entry is
+    // committed once a majority has it on disk, and then every later leader has it. (Raft §5.4)
+
     final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     Raft raft; // it only computes; this object's lock guards it and the store
     Wal wal; // the log on disk
@@ -107,6 +197,17 @@ public final class Minimal {
         new HttpServer(listener, ServerLimits.STANDARD, this::serve, System.err::println).start();
         var clock = Executors.newSingleThreadScheduledExecutor();
         clock.scheduleWithFixedDelay(this::tick, 0, 50, TimeUnit.MILLISECONDS);
+    }
+
+    synchronized void tick() {
+        step(new RaftInput.Tick()); // Raft sends heartbeats, or misses them and starts an election
+        if (!raft.isLeader()) {
+            heardMs.clear();
+        } else if (mayDecide()) {
+            schedule();
+            nodes.values().forEach(this::markIfSilent);
+            nodes.values().forEach(this::makeVoter);
+        }
     }
 
     /// Durable before visible: syncs the log, and only then sends and applies. So a vote or an
@@ -188,7 +289,7 @@ public final class Minimal {
         }
     }
 
-    // 3. MEMBERSHIP, and the leader's other answers. A token gives a node its role, and heartbeats
+    // 5. MEMBERSHIP, and the leader's other answers. A token gives a node its role, and heartbeats
     // keep it ready. Only managers listen, and only the leader answers nodes and users.
 
     /// A caller repeats its call with the same id until it has an answer. (Raft §8)
@@ -209,7 +310,7 @@ public final class Minimal {
     record ListTasks(String service) implements Command {}
 
     synchronized Answer answer(Call call) throws HttpException, MalformedMessageException {
-        String workerToken = UUID.nameUUIDFromBytes(token.getBytes()).toString(); // one-way hash
+        String workerToken = sha256(token); // so a worker cannot compute the managers' token
         Role role = call.token().equals(token) ? Role.MANAGER : Role.WORKER;
         boolean ofNode = call.command() instanceof Join || call.command() instanceof Heartbeat;
         require(role == Role.MANAGER || ofNode && call.token().equals(workerToken),
@@ -289,103 +390,6 @@ public final class Minimal {
                 + (node.port() == self ? "  leader" : voter);
     }
 
-    // 4. SCHEDULER. The leader compares the store with what is wanted, and proposes the difference.
-    // It keeps no plan, so a new leader continues from the store wherever the old one has stopped.
-
-    static final long DOWN_AFTER_MS = 10_000;
-    /// Each node's last heartbeat. It is not in the log: a new leader gives all the full time.
-    final TreeMap<Integer, Long> heardMs = new TreeMap<>();
-
-    synchronized void tick() {
-        step(new RaftInput.Tick()); // Raft sends heartbeats, or misses them and starts an election
-        if (!raft.isLeader()) {
-            heardMs.clear();
-        } else if (mayDecide()) {
-            schedule();
-            nodes.values().forEach(this::markIfSilent);
-            nodes.values().forEach(this::makeVoter);
-        }
-    }
-
-    /// A dead host and a cut cable look alike, so the tasks of a node that is down may still run.
-    void markIfSilent(Node node) {
-        heardMs.putIfAbsent(node.port(), Time.now());
-        if (node.ready() && Time.now() - heardMs.get(node.port()) > DOWN_AFTER_MS) {
-            propose("", new Node(node.port(), node.role(), false));
-        }
-    }
-
-    /// Shuts down the tasks that have no slot or no ready node. Then gives each slot without a live
-    /// task a new one, on the ready node with the fewest.
-    void schedule() {
-        for (Task task : slots.values()) {
-            boolean hasSlot = task.slot() <= services.get(task.service().name()).replicas();
-            if (task.live() && !(hasSlot && nodes.get(task.node()).ready())) {
-                propose("", task.with(State.SHUTDOWN));
-            }
-        }
-        TreeMap<Integer, Integer> load = new TreeMap<>();
-        nodes.values().stream().filter(Node::ready)
-                .forEach(node -> load.put(node.port(), liveTasksOn(node.port()).size()));
-        for (Service service : services.values()) {
-            for (int slot = 1; slot <= service.replicas() && !load.isEmpty(); slot++) {
-                String name = service.name() + "." + slot;
-                if (!slots.containsKey(name) || !slots.get(name).live()) {
-                    int node = Collections.min(load.keySet(), Comparator.comparing(load::get));
-                    load.merge(node, 1, Integer::sum);
-                    String id = name + "." + Ids.random(RANDOM);
-                    propose("", new Task(id, service, slot, node, State.ASSIGNED));
-                }
-            }
-        }
-    }
-
-    // 5. AGENT. Each node dials the leader once a second, reports its containers, and receives its
-    // tasks. It then makes the containers match them. Without a leader it waits, and they run on.
-
-    void heartbeat() {
-        try {
-            TreeMap<String, State> found = containers();
-            List<Task> tasks = ask(new Heartbeat(self, found)).tasks();
-            List<Task> toStart = tasks.stream().filter(task ->
-                    task.state() == State.ASSIGNED && !found.containsKey(task.id())).toList();
-            tasks.forEach(task -> found.remove(task.id()));
-            if (!found.isEmpty()) { // one removal and one start, so the next heartbeat is in time
-                String stray = List.copyOf(found.keySet()).get(RANDOM.nextInt(found.size()));
-                docker("DELETE", "/containers/" + stray + "?force=1&v=1", Json.NULL);
-            }
-            if (!toStart.isEmpty()) {
-                launch(toStart.get(RANDOM.nextInt(toStart.size()))); // any, in case one fails
-            }
-        } catch (IOException failure) {
-            System.err.println("the agent tries again: " + failure.getMessage());
-        }
-    }
-
-    /// The container has the task's id as its name, and no capability, mount or network.
-    void launch(Task task) throws IOException {
-        docker("POST", "/containers/create?name=" + task.id(), Json.obj()
-                .with("Image", task.service().image()).with("Cmd", Json.arr(task.service().args()))
-                .with("Labels", Json.obj().with(label(), "").with("minimal", "" + self))
-                .with("HostConfig", Json.obj().with("NetworkMode", "none")
-                        .with("CapDrop", Json.arr(List.of("ALL")))));
-        docker("POST", "/containers/" + task.id() + "/start", Json.NULL);
-    }
-
-    /// Returns the containers with this node's label, by name. The agent touches no others.
-    TreeMap<String, State> containers() throws IOException {
-        String ours = "filters=" + Request.escaped("{\"label\":[\"" + label() + "\"]}");
-        TreeMap<String, State> found = new TreeMap<>();
-        for (Json each : docker("GET", "/containers/json?all=1&" + ours, Json.NULL).asArr()) {
-            found.put(each.asObj().texts("Names").getFirst().substring("/".length()),
-                    each.asObj().str("State").equals("running") ? State.RUNNING : State.FAILED);
-        }
-        return found;
-    }
-
-    /// The token's beginning tells this node from one with the same port in another swarm.
-    String label() { return "minimal." + token.substring(0, 6) + "." + self; }
-
     // 6. THE WIRE, and the command line. A call is a record, sent as JSON over HTTP. Any call may
     // be lost: Raft repeats its own, and `ask` the others.
 
@@ -393,6 +397,8 @@ public final class Minimal {
             usage: init PORT | join PORT | join-token worker | node ls | service ps NAME |
                    service create NAME 0..99 IMAGE [ARG...] | service scale NAME 0..99
             MINIMAL_MANAGERS lists the ports of all managers. All but init need MINIMAL_TOKEN.""";
+    static final int REPLICAS_MAX = 99;
+    static final int PORT_MAX = 65_535;
     int self; // this node's port
     String token = System.getenv().getOrDefault("MINIMAL_TOKEN", ""); // this node's or user's
     final List<String> managers = // their ports, the last known leader first
@@ -466,26 +472,51 @@ public final class Minimal {
     }
 
     static Command parse(List<String> words) {
-        return switch (String.join(" ", words.subList(0, 2))) {
+        List<String> args = words.subList(2, words.size());
+        return switch (words.get(0) + " " + words.get(1)) {
             case "join-token worker" -> new ShowWorkerToken();
             case "node ls" -> new ListNodes();
-            case "service create" -> new Create(new Service(words.get(2),
-                    replicas(words.get(3)), words.get(4), words.subList(5, words.size())));
-            case "service scale" -> new Scale(words.get(2), replicas(words.get(3)));
-            case "service ps" -> new ListTasks(words.get(2));
-            default -> throw new IllegalArgumentException();
+            case "service create" -> {
+                checkUsage(args.size() >= 3);
+                yield new Create(new Service(args.get(0), number(args.get(1), 0, REPLICAS_MAX),
+                        args.get(2), args.subList(3, args.size())));
+            }
+            case "service scale" -> {
+                checkUsage(args.size() == 2);
+                yield new Scale(args.get(0), number(args.get(1), 0, REPLICAS_MAX));
+            }
+            case "service ps" -> {
+                checkUsage(args.size() == 1);
+                yield new ListTasks(args.get(0));
+            }
+            default -> throw new IllegalArgumentException(USAGE);
         };
     }
 
     void main(String[] args) {
         try {
+            checkUsage(args.length >= 2);
             if (args[0].equals("init") || args[0].equals("join")) {
-                runNode(Integer.parseInt(args[1]), args[0].equals("init"));
+                runNode(number(args[1], 1, PORT_MAX), args[0].equals("init"));
+            } else {
+                System.out.println(ask(parse(List.of(args))).text());
             }
-            System.out.println(ask(parse(List.of(args))).text());
-        } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException failure) {
-            System.err.println(failure instanceof IOException ? failure.getMessage() : USAGE);
+        } catch (IOException | IllegalArgumentException failure) {
+            System.err.println(failure.getMessage());
             System.exit(1);
+        }
+    }
+
+    static int number(String word, int min, int max) {
+        checkUsage(word.matches("[0-9]{1,5}"));
+        int number = Integer.parseInt(word);
+        checkUsage(min <= number && number <= max);
+        return number;
+    }
+
+    static void checkUsage(boolean valid) {
+        if (!valid) {
+            throw new IllegalArgumentException(USAGE);
         }
     }
 
@@ -495,6 +526,9 @@ public final class Minimal {
         }
     }
 
-    static int replicas(String word) { return Objects.checkIndex(Integer.parseInt(word), 100); }
+    static String sha256(String text) {
+        return HexFormat.of().formatHex(SigningKey.digest("SHA-256", text.getBytes()));
+    }
+
     static MemberId member(int port) { return new MemberId(port); }
 }

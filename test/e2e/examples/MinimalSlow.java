@@ -81,6 +81,7 @@ class MinimalSlow {
         }
         assertTrue(type("from_source service ps web").startsWith("web.1."));
         containersHaveNoPrivileges();
+        wrongWordsGetTheUsage();
         repeatedJoinChangesNothing();
         commandWhoseLeaderDiesTakesEffectOnce();
         deposedLeaderAnswersNothingAndFollows();
@@ -94,6 +95,14 @@ class MinimalSlow {
         expect("docker inspect $(docker ps -q --filter label=minimal=7005) --format"
                 + " '{{.HostConfig.Privileged}} {{.HostConfig.CapDrop}} {{.Mounts}}'",
                 "false [ALL] []\n");
+    }
+
+    private void wrongWordsGetTheUsage() throws IOException {
+        for (String words : List.of("", "join 70000", "service ps", "service scale web 100",
+                "service scale web x", "service create db 1", "node rm")) {
+            String printed = type("minimal " + words + "; echo $?");
+            assertTrue(printed.startsWith("usage: ") && printed.endsWith("\n1\n"), printed);
+        }
     }
 
     private void repeatedJoinChangesNothing() throws IOException {
