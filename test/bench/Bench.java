@@ -36,7 +36,7 @@ public final class Bench {
         int status = 0;
         for (String name : chosen) {
             try {
-                System.out.println(run(name, RunSize.FULL));
+                System.out.println(ALL.get(name).run(RunSize.FULL));
             } catch (TestAbortedException missing) {
                 System.err.println("cannot run " + name + ": "
                         + missing.getMessage().replace("Assumption failed: ", ""));
@@ -44,14 +44,6 @@ public final class Bench {
             }
         }
         System.exit(status);
-    }
-
-    public static Collection<String> names() {
-        return ALL.keySet();
-    }
-
-    public static String run(String name, RunSize size) throws IOException {
-        return ALL.get(name).run(size);
     }
 
     private static String machine() throws IOException {

@@ -18,12 +18,15 @@ final class ClassQueue {
     private final Optional<Path> shared;
 
     ClassQueue(List<String> names, Optional<Path> shared) throws IOException {
+        classes = new ArrayList<>(longestFirst(names));
+        this.shared = shared;
+    }
+
+    static List<String> longestFirst(List<String> classes) throws IOException {
         Path order = TestPaths.dir().resolve("run", "longest.txt");
         List<String> longestLast = Files.readAllLines(order).reversed();
-        classes = new ArrayList<>(names);
-        classes.sort(Comparator.<String>comparingInt(longestLast::indexOf).reversed()
-                .thenComparing(Comparator.naturalOrder()));
-        this.shared = shared;
+        return classes.stream().sorted(Comparator.<String>comparingInt(longestLast::indexOf)
+                .reversed().thenComparing(Comparator.naturalOrder())).toList();
     }
 
     /// Returns the next class that no run has taken; empty if there is none.

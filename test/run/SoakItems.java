@@ -1,6 +1,6 @@
 package run;
 
-import bench.Bench;
+import e2e.CommandResult;
 import explore.Explore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,12 +14,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import run.SoakQueue.Item;
 import sim.Mutants;
+import sim.Simulate;
 
-/// `make soak`: lists what is too long for the gate, and gives it to a `SoakQueue`. Each result is
-/// kept under its key from `SoakKeys`. The product's code chooses the seeds, so a seed that has
-/// failed runs again after its oracle was changed.
-public final class SoakItems {
+/// Lists the items of the soak's three parts, each in the order in which they begin.
+final class SoakItems {
     private static final Path TESTS = TestPaths.dir();
+    private static final String INSTALLATION = "e2e.install.";
+    /// The classes that need the whole machine. The applications have deadlines of their own.
+    static final List<String> ALONE = List.of("bench.ApplicationsSoak");
     private static final String NEWEST = "SWARM_TEST_DOCKERD=sid+containerd sid installed";
     /// What a source says that starts an engine or changes a firewall.
     private static final String ENGINE =
@@ -28,81 +30,102 @@ public final class SoakItems {
     private static final List<String> GENERAL = List.of("TestEngine", "TestCluster", "TestNetwork");
     /// Several times what the longest item takes on two busy cores.
     private static final Duration DEADLINE = Duration.ofMinutes(30);
-    private static final int BATCHES = 10;
+    /// The size of a random item: a few minutes.
     private static final int SEEDS = 10;
-    private static final long MINUTES_MAX = 99_999;
+    private static final String KILLS = "20";
+    private static final String CHAOS_ROUNDS = "3";
+    private static final List<String> RANDOM_KINDS =
+            Stream.concat(Simulate.WORLDS.stream(), Stream.of("crashes", "chaos")).toList();
 
-    private final List<Item> items = new ArrayList<>();
-    private final SoakKeys keys;
+    /// The commands that start a JVM for tests, and one for the simulator.
+    private final List<String> brief;
+    private final List<String> simulator;
 
-    private SoakItems() throws IOException {
-        keys = new SoakKeys(TESTS.getParent());
+    SoakItems(List<String> brief, List<String> simulator) {
+        this.brief = brief;
+        this.simulator = simulator;
     }
 
-    /// Takes the minutes (no limit if empty), a pattern for a part of the items' names, and the
-    /// commands that start a JVM for tests and one for the simulator.
-    public static void main(String[] args) throws IOException, InterruptedException {
-        long minutes = Argument.of("MINUTES", args, 0).number(1, MINUTES_MAX, MINUTES_MAX);
-        Argument only = Argument.of("ONLY", args, 1);
-        SoakItems soak = new SoakItems();
-        List<String> brief = List.of(args[2].split("\\s+"));
-        List<String> simulator = List.of(args[3].split("\\s+"));
-        soak.addTests(brief);
-        soak.addSearches(simulator);
-        soak.addBugs(brief);
-        soak.addSeeds(simulator, Long.parseLong(soak.keys.ofProduct(), 16));
-        soak.items.removeIf(item -> !Pattern.compile(only.word()).matcher(item.name()).find());
-        if (soak.items.isEmpty()) {
-            only.refuse("a part of an item's name");
-        }
-        new SoakQueue(soak.items, Path.of("build/soak")).run(
-                Math.min(8, Runtime.getRuntime().availableProcessors() + 1),
-                Duration.ofMinutes(minutes));
+    /// Returns the first part: the `Soak` classes without those of the installation.
+    List<Item> classes() throws IOException {
+        List<String> names = new ArrayList<>(ClassQueue.longestFirst(Run.classes("Soak", "")));
+        names.removeIf(name -> name.startsWith(INSTALLATION));
+        return Stream.concat(names.stream().filter(ALONE::contains),
+                names.stream().filter(name -> !ALONE.contains(name))).map(this::ofClass).toList();
     }
 
-    private void addTests(List<String> java) throws IOException {
-        for (String name : Run.classes("Soak", "")) {
-            add("class " + name, keys.ofRun(name), java, "run.Run", name);
+    /// Returns the second part: the items that these changes affect, and those for a new engine.
+    List<Item> changed(SoakChanges changes) throws IOException {
+        List<Item> items = new ArrayList<>();
+        for (String name : ClassQueue.longestFirst(Run.classes("Soak", ""))) {
+            if (name.startsWith(INSTALLATION) && changes.affectInstallation(name)) {
+                items.add(ofClass(name));
+            }
         }
-        List<String> onNewest = Stream.concat(Stream.of(NEWEST), java.stream()).toList();
-        for (String name : engineClasses()) {
-            add("newest " + name, keys.ofRun(name), onNewest, "run.Run", name);
+        if (changes.affectSearches()) {
+            Explore.names().forEach(name ->
+                    items.add(item("explore " + name, simulator, "explore.Explore", name)));
         }
-        String round = BenchRound.class.getName();
-        for (String name : Bench.names()) {
-            add("bench " + name, keys.ofRun(round), java, round, name);
-        }
+        items.addAll(onEngine(newestEngine()));
+        // Most bugs are caught before the simulator's optimizing compiler would have paid off.
+        Mutants.all(TESTS).stream().filter(changes::affect).forEach(bug ->
+                items.add(item("bug " + bug.name(), brief, "sim.Mutants", bug.name())));
+        return items;
     }
 
-    private void addSearches(List<String> java) {
-        String search = Explore.class.getName();
-        for (String name : Explore.names()) {
-            add("explore " + name, keys.ofRun(search), java, search, name);
+    /// Returns the items for this version of the newest engine; none if a release has passed on it.
+    List<Item> onEngine(String version) throws IOException {
+        if (Files.readAllLines(TESTS.resolve("run/newest.txt")).contains(version)) {
+            return List.of();
         }
+        List<String> java = Stream.concat(Stream.of(NEWEST), brief.stream()).toList();
+        return ClassQueue.longestFirst(engineClasses()).stream()
+                .map(name -> item("newest " + version + " " + name, java, "run.Run", name))
+                .toList();
     }
 
-    /// Most bugs are caught before the simulator's optimizing compiler would have paid off.
-    private void addBugs(List<String> java) throws IOException {
-        for (Mutants.Mutant bug : Mutants.all(TESTS)) {
-            add("bug " + bug.name(), keys.ofBug(bug), java, "sim.Mutants", bug.name());
-        }
+    /// Returns the version of Debian unstable's engine. Without that engine its items must fail.
+    private static String newestEngine() throws IOException {
+        String text = CommandResult.run("sh", "-c",
+                "\"${XDG_CACHE_HOME:-$HOME/.cache}/swarm/engines/sid/dockerd\" --version").text();
+        return Pattern.compile("\\d+(\\.\\d+)+").matcher(text).results().findFirst()
+                .map(version -> version.group()).orElse("absent");
     }
 
-    private void addSeeds(List<String> java, long firstSeed) {
-        String key = keys.ofRun("sim.Simulate");
-        for (int batch = 0; batch < BATCHES; batch++) {
-            String seed = "" + (firstSeed + batch * SEEDS);
-            add("seeds from " + seed, key, java, "sim.Simulate", seed, "" + SEEDS);
-        }
+    /// Returns the third part, which has no end: each world and campaign in turn, with new seeds.
+    Stream<Item> random(long first) {
+        return Stream.iterate(first, number -> number + 1).map(number -> ofSeed(
+                RANDOM_KINDS.get(Math.floorMod(number, RANDOM_KINDS.size())) + " from "
+                + number * SEEDS));
     }
 
-    /// Adds an item that runs in a world of its own, which ends with this process.
-    private void add(String name, String key, List<String> java, String... args) {
+    /// Returns the random item with this name, such as `raft from 170`.
+    Item ofSeed(String name) {
+        String kind = name.split(" from ")[0];
+        String seed = name.split(" from ")[1];
+        return switch (kind) {
+            case "crashes" -> item(name, brief, "e2e.campaign.CrashCampaign", seed, KILLS);
+            case "chaos" -> item(name, brief, "e2e.campaign.ChaosCampaign", seed, CHAOS_ROUNDS);
+            default -> item(name, simulator, "sim.Simulate", seed, "" + SEEDS, kind);
+        };
+    }
+
+    private Item ofClass(String name) {
+        return new Item("class " + name, ALONE.contains(name), DEADLINE,
+                inWorld(brief, "run.Run", name));
+    }
+
+    private static Item item(String name, List<String> java, String... args) {
+        return new Item(name, false, DEADLINE, inWorld(java, args));
+    }
+
+    /// Returns a command that runs in a world of its own, which ends with its starting thread.
+    private static List<String> inWorld(List<String> java, String... args) {
         List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL", "sh",
                 TESTS + "/run/world.sh", "env", "MAKEFLAGS=", "SWARM_TEST_REQUIRED=1"));
         command.addAll(java);
         command.addAll(List.of(args));
-        items.add(new Item(name, key, DEADLINE, command));
+        return command;
     }
 
     /// Returns the test classes that touch an engine or a firewall, also through other classes. The

@@ -2,117 +2,134 @@ package run;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.io.PrintStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 
-/// Runs those items of a soak that have not passed yet.
+/// Runs the items of a soak in their order, several at a time, and gives their ends to
+/// [SoakResults].
 ///
-/// The idea: an item's output goes to `NAME.KEY.log` in a directory. When the item ends, the suffix
-/// becomes `passed` or `failed`, so a later run knows what is left. It begins with the items that
-/// were tried longest ago, or never: short runs starve none.
-///
-/// Invariants: also after a signal the last lines name every item without a pass, and the exit
-/// status is 0 only if there is none. An item that passes after a failure is flaky, and fails the
-/// soak until somebody has read `NAME.KEY.failed` and removed it.
+/// Invariants: an item that is `alone` never runs beside another. No item begins after the time is
+/// over, but those that run may end, so a short run wastes no work. An item that is killed by `end`
+/// has no result. The last lines are printed once.
 final class SoakQueue {
     /// The time that a JVM gets to act on a signal.
     private static final Duration SIGNAL = Duration.ofSeconds(2);
+    /// The statuses after SIGHUP, SIGINT and SIGTERM.
+    private static final List<Integer> INTERRUPTED = List.of(129, 130, 143);
 
-    /// A command, which passes if it ends with status 0 before its deadline. Its result holds for
-    /// as long as its `key` is the same.
-    record Item(String name, String key, Duration deadline, List<String> command) { }
+    /// A command, which passes if it ends with status 0 before its deadline.
+    record Item(String name, boolean alone, Duration deadline, List<String> command) { }
 
-    private final List<Item> items;
-    private final Path dir;
+    private final SoakResults results;
+    private final PrintStream out;
+    private final List<Process> running = new ArrayList<>();
+    /// Whether `end` was called. No item then begins or gets a result.
+    private boolean ended;
 
-    SoakQueue(List<Item> items, Path dir) throws IOException {
-        this.items = items;
-        this.dir = Files.createDirectories(dir);
+    SoakQueue(SoakResults results, PrintStream out) {
+        this.results = results;
+        this.out = out;
     }
 
-    /// Runs this many items at a time until all have ended or the time is over, and ends the JVM.
-    void run(int runners, Duration time) throws InterruptedException {
-        Runtime.getRuntime().addShutdownHook(new Thread(this::end));
-        List<Item> left = new ArrayList<>(items);
-        left.removeIf(item -> file(item, "passed").exists());
-        left.sort(Comparator.comparingLong(item ->
-                Math.max(file(item, "log").lastModified(), file(item, "failed").lastModified())));
-        System.out.println(left.size() + " of " + items.size() + " items to run; logs in " + dir);
-        ExecutorService pool = Executors.newFixedThreadPool(runners);
-        left.forEach(item -> pool.execute(() -> attempt(item)));
-        pool.shutdown();
-        pool.awaitTermination(time.toMillis(), TimeUnit.MILLISECONDS);
-        end();
+    /// Runs at most `runners` items at a time, and returns when the last one has ended.
+    void run(Iterator<Item> items, int runners, Duration time) throws InterruptedException {
+        Instant over = Instant.now().plus(time);
+        Semaphore free = new Semaphore(runners);
+        while (items.hasNext()) {
+            Item item = items.next();
+            int taken = item.alone ? runners : 1;
+            free.acquire(taken);
+            if (hasEnded() || !Instant.now().isBefore(over)) {
+                free.release(taken);
+                break;
+            }
+            // The item's world ends with the thread that has started it.
+            Thread.ofPlatform().start(() -> {
+                try {
+                    attempt(item);
+                } finally {
+                    free.release(taken);
+                }
+            });
+        }
+        free.acquire(runners);
+    }
+
+    /// Kills the running items, prints the last lines, and returns whether the part has passed.
+    synchronized boolean end() {
+        if (!ended) {
+            ended = true;
+            running.forEach(SoakQueue::kill);
+            results.lastLines().forEach(out::println);
+        }
+        return results.green();
+    }
+
+    private synchronized boolean hasEnded() {
+        return ended;
     }
 
     private void attempt(Item item) {
         try {
-            long begunNs = System.nanoTime();
+            Instant begun = Instant.now();
             Process process = start(item);
-            boolean ended = process.waitFor(item.deadline);
-            if (!ended) {
+            boolean inTime = process.waitFor(item.deadline);
+            if (!inTime) {
                 dumpThreads(process);
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly().waitFor();
-            } else if (process.exitValue() != 0) {
-                // A terminal's interrupt may reach the item first. That is not a failure.
+                kill(process);
+            }
+            int status = process.waitFor();
+            if (INTERRUPTED.contains(status)) {
+                // A signal for the whole soak may reach the item first. That is not a failure.
                 Thread.sleep(SIGNAL);
             }
-            String result = ended && process.exitValue() == 0 ? "passed" : "failed";
-            synchronized (this) {
-                Files.move(file(item, "log").toPath(), file(item, result).toPath(),
-                        StandardCopyOption.REPLACE_EXISTING);
-                System.out.printf("%4d s  %s: %s%n", (System.nanoTime() - begunNs) / 1_000_000_000,
-                        item.name, ended ? result : "no end before its deadline");
-            }
+            String result = status == 0 ? "passed" : "failed";
+            finish(item, process, "%4d s  %s: %s".formatted(
+                    Duration.between(begun, Instant.now()).toSeconds(), item.name,
+                    inTime ? result : "no end before its deadline"));
         } catch (IOException | InterruptedException e) {
-            System.out.println("cannot run " + item.name + ": " + e.getMessage());
+            out.println("cannot run " + item.name + ": " + e.getMessage());
         }
     }
 
-    private synchronized Process start(Item item) throws IOException {
-        return new ProcessBuilder(item.command).redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true).redirectOutput(file(item, "log")).start();
+    private synchronized Process start(Item item) throws IOException, InterruptedException {
+        if (ended) {
+            throw new InterruptedException("the soak has ended");
+        }
+        File log = results.begin(item.name).toFile();
+        Process process = new ProcessBuilder(item.command).redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log))
+                .start();
+        running.add(process);
+        return process;
+    }
+
+    private synchronized void finish(Item item, Process process, String line) throws IOException {
+        running.remove(process);
+        if (!ended) {
+            results.finish(item.name, process.exitValue() == 0);
+            out.println(line);
+        }
+    }
+
+    /// The item is killed first, so that it cannot pass because one of its children has ended.
+    private static void kill(Process item) {
+        List<ProcessHandle> descendants = item.descendants().toList();
+        item.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
     }
 
     private static void dumpThreads(Process item) throws IOException, InterruptedException {
-        for (ProcessHandle process : item.descendants().toList()) {
-            if (process.info().command().orElse("").endsWith("/java")) {
-                new ProcessBuilder("sh", "-c", "kill -QUIT " + process.pid()).start().waitFor();
-            }
+        List<ProcessHandle> jvms = item.descendants()
+                .filter(process -> process.info().command().orElse("").endsWith("/java")).toList();
+        for (ProcessHandle jvm : jvms) {
+            new ProcessBuilder("sh", "-c", "kill -QUIT " + jvm.pid()).start().waitFor();
         }
-        item.waitFor(SIGNAL);
-    }
-
-    /// Kills the running items, prints the results and halts. The lock is never released, so no
-    /// item begins or gets a result from now on.
-    private synchronized void end() {
-        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-        List<Item> open = items.stream().filter(item -> !file(item, "passed").exists()).toList();
-        List<Item> missing = open.stream().filter(item -> !file(item, "failed").exists()).toList();
-        missing.forEach(item -> System.out.println("MISSING " + item.name));
-        for (Item item : items) {
-            if (file(item, "failed").exists()) {
-                System.out.println((open.contains(item) ? "FAILED " : "FLAKY ") + item.name
-                        + ", see " + file(item, "failed"));
-            }
-        }
-        long failed = items.stream().filter(item -> file(item, "failed").exists()).count();
-        System.out.println(items.size() - failed - missing.size() + " passed, " + failed
-                + " failed, " + missing.size() + " missing");
-        Runtime.getRuntime().halt(failed == 0 && missing.isEmpty() ? 0 : 1);
-    }
-
-    private File file(Item item, String state) {
-        String name = item.name.replaceAll("[^\\w.]+", "-");
-        return dir.resolve(name + "." + item.key + "." + state).toFile();
+        item.waitFor(jvms.isEmpty() ? Duration.ZERO : SIGNAL);
     }
 }

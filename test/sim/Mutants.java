@@ -185,7 +185,8 @@ public final class Mutants {
         }
     }
 
-    private static List<Mutant> parse(String text) {
+    /// Returns the bugs of a text like mutants.txt, without a look at the sources.
+    public static List<Mutant> parse(String text) {
         List<Mutant> mutants = new ArrayList<>();
         for (String block : text.split("\n\n+")) {
             List<String> lines = block.lines().filter(line -> !line.startsWith("#")).toList();

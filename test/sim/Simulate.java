@@ -25,7 +25,7 @@ public final class Simulate {
     /// The worlds: raft alone, the whole swarm, a swarm whose managers are forced to begin new
     /// clusters, one under ordinary maintenance, one whose services share a volume, or one with
     /// slow hosts.
-    private static final List<String> WORLDS =
+    public static final List<String> WORLDS =
             List.of("raft", "cluster", "split", "maintenance", "volumes", "slow");
 
     /// The virtual seconds of one seed in each world.
