@@ -173,9 +173,9 @@ vm: build/tests.stamp
 simulations: build/tests.stamp ## run the long tests that only compute: seeds, searches, costs of large sites
 	@$(SIMULATOR) run.Run long '$(COMPUTING)'
 
-soak: build/tests.stamp $(CACHES) ## run what is too long for CI, or continue it: make soak MINUTES=60
+soak: build/tests.stamp $(CACHES) ## run or continue a part of what is too long for CI: make soak PART=classes|changed|random MINUTES=60
 	@sh test/run/needs.sh soak
-	@exec $(BRIEF) run.SoakItems '$(MINUTES)' '$(ONLY)' '$(BRIEF)' '$(SIMULATOR)'
+	@exec $(BRIEF) run.SoakRun '$(MINUTES)' '$(ONLY)' '$(BRIEF)' '$(SIMULATOR)' '$(PART)'
 
 tidy: build/tests.stamp   ## check the rules of src/STYLE.md
 	@$(RUN) tidy.TidySlow tidy.TidyTest tidy.PurityTest tidy.TripTest
