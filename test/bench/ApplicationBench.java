@@ -19,19 +19,15 @@ final class ApplicationBench {
     private static final List<Event> COMPARED =
             List.of(Event.UPDATE, Event.DRAIN, Event.LOSS, Event.POWER);
 
-    private final List<Application> wanted;
-    private final List<Event> events;
     /// The outcomes of each round.
     private final List<Map<Application, Map<Event, Outcome>>> ours = new ArrayList<>();
     private final List<Map<Application, Map<Event, Outcome>>> dockers = new ArrayList<>();
 
-    private ApplicationBench(RunSize size) {
-        wanted = size == RunSize.FULL ? MEASURED : List.of(Application.NGINX);
-        events = size == RunSize.FULL ? COMPARED : List.of(Event.UPDATE);
+    private ApplicationBench() {
     }
 
-    static String run(long rounds, RunSize size) throws IOException {
-        ApplicationBench bench = new ApplicationBench(size);
+    static String run(long rounds) throws IOException {
+        ApplicationBench bench = new ApplicationBench();
         try (Installation installed = Installation.make()) {
             for (int round = 0; round < rounds; round++) {
                 bench.ours.add(bench.play(Optional.of(installed)));
@@ -46,15 +42,15 @@ final class ApplicationBench {
             throws IOException {
         System.out.println(installed.isPresent() ? "on swarm" : "on Docker");
         try (ApplicationTour tour = new ApplicationTour(installed,
-                wanted.stream().filter(Application::isInstalled).toList())) {
-            return tour.play(events);
+                MEASURED.stream().filter(Application::isInstalled).toList())) {
+            return tour.play(COMPARED);
         }
     }
 
     private String table() {
         StringBuilder table = new StringBuilder(
-                row("", events.stream().map(event -> event.name().toLowerCase(Locale.ROOT))));
-        for (Application application : wanted) {
+                row("", COMPARED.stream().map(event -> event.name().toLowerCase(Locale.ROOT))));
+        for (Application application : MEASURED) {
             if (!application.isInstalled()) {
                 table.append("  " + application.title + " is skipped; see test/run/needs.sh\n");
                 continue;
@@ -70,7 +66,7 @@ final class ApplicationBench {
 
     private Stream<String> cells(List<Map<Application, Map<Event, Outcome>>> rounds,
             Application application) {
-        return events.stream().map(event ->
+        return COMPARED.stream().map(event ->
                 cell(rounds.stream().map(round -> round.get(application).get(event)).toList()));
     }
 

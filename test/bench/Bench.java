@@ -24,7 +24,7 @@ public final class Bench {
 
     /// Runs the benchmark and returns its results as text.
     private interface Benchmark {
-        String run(RunSize size) throws IOException;
+        String run() throws IOException;
     }
 
     private Bench() {
@@ -36,7 +36,7 @@ public final class Bench {
         int status = 0;
         for (String name : chosen) {
             try {
-                System.out.println(ALL.get(name).run(RunSize.FULL));
+                System.out.println(ALL.get(name).run());
             } catch (TestAbortedException missing) {
                 System.err.println("cannot run " + name + ": "
                         + missing.getMessage().replace("Assumption failed: ", ""));

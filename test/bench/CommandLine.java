@@ -16,13 +16,13 @@ final class CommandLine {
     private CommandLine() {
     }
 
-    static String run(RunSize size) throws IOException {
+    static String run() throws IOException {
         Path hello = hello();
         try (Installation installed = Installation.make();
                 Lab lab = Lab.ofContainers(TestEngine.address()).start()) {
             lab.init();
             String jar = TestPaths.jar();
-            return new Comparison("node ls", "ms", size.of(30, 1)).run(List.of(
+            return new Comparison("node ls", "ms", 30).run(List.of(
                     Variant.timed("docker node ls", () -> lab.docker("node", "ls").ok()),
                     Variant.timed("java -jar swarm.jar node ls",
                             () -> lab.with(Lab.java(), "-jar", jar, "node", "ls").ok()),

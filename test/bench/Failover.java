@@ -27,12 +27,12 @@ record Failover(String side, StackHosts hosts, Figures figures) {
     private static final int MANAGERS = 3;
     private static final long DOCKER_HEARTBEAT_MS = 5_000;
 
-    static String run(RunSize size) throws IOException {
+    static String run() throws IOException {
         List<String> sides = new Argument("FORM", System.getProperty("bench.form", ""))
-                .among(SIDES.subList(0, size.of(SIDES.size(), 2)));
+                .among(SIDES);
         long rounds = new Argument("N", System.getProperty("bench.n", ""))
-                .number(1, 100, size.of(10, 1));
-        Figures figures = new Figures(size);
+                .number(1, 100, 10);
+        Figures figures = new Figures();
         for (String side : sides) {
             if (side.startsWith("swarm")) {
                 try (Installation installed = Installation.make()) {

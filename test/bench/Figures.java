@@ -8,11 +8,6 @@ import java.util.Map;
 /// that a run which is interrupted has results too.
 final class Figures {
     private final Map<String, Samples> found = new LinkedHashMap<>();
-    private final RunSize size;
-
-    Figures(RunSize size) {
-        this.size = size;
-    }
 
     /// Adds the time that has passed since `begunNs`.
     void took(String what, long begunNs) {
@@ -25,9 +20,7 @@ final class Figures {
     }
 
     void print(String line) {
-        if (size == RunSize.FULL) {
-            System.out.println("  " + line);
-        }
+        System.out.println("  " + line);
     }
 
     /// Returns all figures with their spread.

@@ -33,10 +33,10 @@ final class Forming implements AutoCloseable {
         this.engines = DockerSwarm.unformed(HOSTS - 1, DockerSwarm.USUAL_ENGINE);
     }
 
-    static String run(RunSize size) throws IOException {
+    static String run() throws IOException {
         long rounds = new Argument("N", System.getProperty("bench.n", ""))
-                .number(1, 100, size.of(5, 1));
-        Figures figures = new Figures(size);
+                .number(1, 100, 5);
+        Figures figures = new Figures();
         try (Installation current = Installation.make();
                 Installation released = Installation.of(ReleasedJar.LAST)) {
             Map<String, String> programs = new LinkedHashMap<>();

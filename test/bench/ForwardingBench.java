@@ -52,11 +52,11 @@ final class ForwardingBench {
         this.rounds = rounds;
     }
 
-    static String run(RunSize size) throws IOException {
+    static String run() throws IOException {
         if (CommandResult.run("which", "haproxy", "nginx", "wrk").status() != 0) {
             return "the comparison with HAProxy needs the packages haproxy, nginx-light and wrk\n";
         }
-        ForwardingBench bench = new ForwardingBench(size.of(ROUNDS, 1));
+        ForwardingBench bench = new ForwardingBench(ROUNDS);
         try (TestCluster cluster = TestCluster.onEngines(1, 1)) {
             return bench.compare(cluster, cluster.node(0).dir());
         } finally {

@@ -22,7 +22,6 @@ final class Idle {
     private static final int SHORT_REST_MINUTES = 2;
     private static final int LONG_REST_MINUTES = 30;
 
-    private final RunSize size;
     /// The figures, by row and column.
     private final Map<String, Map<String, Samples>> results = new LinkedHashMap<>();
     /// The engines' version; empty before the first round.
@@ -31,16 +30,15 @@ final class Idle {
     /// The processes that are counted for one cell of the table.
     private record Cell(String role, String column, HostUsage usage) { }
 
-    private Idle(RunSize size) {
-        this.size = size;
+    private Idle() {
     }
 
-    static String run(RunSize size) throws IOException {
+    static String run() throws IOException {
         List<String> forms = new Argument("FORM", System.getProperty("bench.form", ""))
                 .among(List.of("plain", "ports"));
         long rounds = new Argument("N", System.getProperty("bench.n", ""))
                 .number(1, 100, 1);
-        Idle bench = new Idle(size);
+        Idle bench = new Idle();
         try (Installation installed = Installation.make()) {
             for (int round = 0; round < rounds; round++) {
                 for (String form : forms) {
@@ -57,12 +55,12 @@ final class Idle {
     private void measure(String form, Optional<Installation> ours, List<Integer> rests)
             throws IOException {
         try (IdleSite site = new IdleSite(ours)) {
-            site.deploy(size, form.equals("ports"));
+            site.deploy(form.equals("ports"));
             long deployed = System.nanoTime();
             version = site.hosts.docker(0, "version -f '{{.Server.Version}}'");
             List<Cell> cells = cells(site);
             for (int minutes : rests) {
-                Duration left = Duration.ofMinutes(size.of(minutes, 0))
+                Duration left = Duration.ofMinutes(minutes)
                         .minusNanos(System.nanoTime() - deployed);
                 Lab.pause(left.isNegative() ? Duration.ZERO : left);
                 watch(form + ", minute " + (minutes + 1), cells, site.hosts);
@@ -99,7 +97,7 @@ final class Idle {
     }
 
     private void watch(String title, List<Cell> cells, StackHosts hosts) throws IOException {
-        int seconds = size.of(60, 1);
+        int seconds = 60;
         Map<Cell, Double> beforeMs = new LinkedHashMap<>();
         for (Cell cell : cells) {
             beforeMs.put(cell, cell.usage().processorMs());
@@ -123,9 +121,7 @@ final class Idle {
     private void add(String row, String column, double value) {
         results.computeIfAbsent(row, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(column, _ -> new Samples()).add(value);
-        if (size == RunSize.FULL) {
-            System.out.printf(Locale.ROOT, "  %s: %s %.1f%n", row, column, value);
-        }
+        System.out.printf(Locale.ROOT, "  %s: %s %.1f%n", row, column, value);
     }
 
     private String table() {

@@ -22,8 +22,8 @@ final class IdleSite implements AutoCloseable {
 
     /// Forms the swarm, and waits until all tasks run. With `ports`, each service publishes a port
     /// and has a health check at the default interval.
-    void deploy(RunSize size, boolean ports) throws IOException {
-        int services = size.of(15, 1);
+    void deploy(boolean ports) throws IOException {
+        int services = 15;
         StringBuilder file = new StringBuilder("version: '3.8'\nservices:\n");
         for (int service = 0; service < services; service++) {
             file.append("""

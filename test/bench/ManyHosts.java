@@ -21,14 +21,14 @@ record ManyHosts(StackHosts hosts, String side, Figures figures) {
     private static final String RELEASED_FLAGS = "src/swarm/cli/JvmFlags.java";
     private static final Duration PAUSE = Duration.ofMillis(400);
 
-    static String run(int count, long rounds, RunSize size) throws IOException {
+    static String run(int count, long rounds) throws IOException {
         Map<String, List<String>> programs = new LinkedHashMap<>();
         programs.put("swarm", plain(TestPaths.jar(),
                 Files.readString(TestPaths.dir().resolveSibling(FLAGS))));
         programs.put("Docker", List.of());
         programs.put("last release", plain(ReleasedJar.of(ReleasedJar.LAST),
                 ReleasedJar.source(ReleasedJar.LAST, RELEASED_FLAGS)));
-        Figures figures = new Figures(size);
+        Figures figures = new Figures();
         for (int round = 0; round < rounds; round++) {
             for (String side : programs.keySet()) {
                 try (StackHosts hosts = new StackHosts(count, programs.get(side))) {

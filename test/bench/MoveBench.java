@@ -27,9 +27,9 @@ final class MoveBench {
 
     private MoveBench() { }
 
-    static String run(RunSize size) throws IOException {
+    static String run() throws IOException {
         TestEngine.need(CommandResult.run("which", "socat").status() == 0, "socat");
-        Figures figures = new Figures(size);
+        Figures figures = new Figures();
         try (TestCluster cluster = TestCluster.onEngines(1, 1)) {
             for (int host = 0; host < 2; host++) {
                 cluster.node(host).kill();
@@ -37,8 +37,8 @@ final class MoveBench {
             }
             cluster.net().sh(1, "cd " + cluster.node(1).dir() + "; openssl req -x509 -nodes "
                     + "-newkey rsa:2048 -subj /CN=bench -keyout tls.pem -out tls.pem 2>&1");
-            int bytes = size.of(1_000_000_000, 1_000_000);
-            for (int files : List.of(0, 10, size.of(100_000, 100))) {
+            int bytes = 1_000_000_000;
+            for (int files : List.of(0, 10, 100_000)) {
                 compare(cluster, files, bytes, figures);
             }
         }

@@ -24,10 +24,10 @@ final class NetworkBench {
         this.cluster = cluster;
     }
 
-    static String run(RunSize size) throws IOException {
-        String relay = size == RunSize.SMOKE ? "" : RelayBench.run();
+    static String run() throws IOException {
+        String relay = RelayBench.run();
         try (TestCluster cluster = TestCluster.onEngines(1, 1)) {
-            NetworkBench bench = new NetworkBench(cluster, size.of(ROUNDS, 1));
+            NetworkBench bench = new NetworkBench(cluster, ROUNDS);
             cluster.node(0).docker("network", "create", "-d", "overlay", "front").ok();
             bench.create("peer", "exec sleep 1d", "--mode", "global");
             Lab.await("all tasks run", () -> cluster.runningTasks(0).size() == 2);

@@ -15,18 +15,21 @@ final class SiteBench {
     private SiteBench() {
     }
 
-    static String run(RunSize size) throws IOException {
+    static String run() throws IOException {
         List<String> forms = new Argument("FORM", System.getProperty("bench.form", ""))
                 .among(FORMS);
         Argument services = new Argument("N", System.getProperty("bench.n", ""));
         StringBuilder text = new StringBuilder();
         for (String form : forms) {
             int count = (int) services.number(SERVICES_MIN, SERVICES_MAX,
-                    size.of(form.equals("docker") ? 2_000 : 10_000, SERVICES_MIN));
+                    form.equals("docker") ? 2_000 : 10_000);
             try (Installation installed = Installation.make()) {
                 int stacks = count / Site.STACK;
-                text.append(form.equals("docker") ? SiteTable.run(installed, stacks, size)
-                        : SiteEvents.run(installed, stacks, size));
+                if (form.equals("docker")) {
+                    text.append(SiteTable.run(installed, stacks));
+                } else {
+                    SiteEvents.run(installed, stacks);
+                }
             }
         }
         return text.toString();

@@ -37,22 +37,19 @@ final class SiteEvents {
     private final SiteManagers managers;
     private final SimulatedAgents nodes;
     private final int stacks;
-    private final RunSize size;
-    private final StringBuilder text = new StringBuilder();
 
     /// An event, until its end.
     private interface Event {
         void happen(Site site) throws IOException;
     }
 
-    private SiteEvents(SiteManagers managers, SimulatedAgents nodes, int stacks, RunSize size) {
+    private SiteEvents(SiteManagers managers, SimulatedAgents nodes, int stacks) {
         this.managers = managers;
         this.nodes = nodes;
         this.stacks = stacks;
-        this.size = size;
     }
 
-    static String run(Installation installed, int stacks, RunSize size) throws IOException {
+    static void run(Installation installed, int stacks) throws IOException {
         int count = Math.clamp(stacks * Site.STACK / SERVICES_PER_NODE, NODES_MIN, NODES_MAX);
         ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class)
                 .setParallelism(CARRIERS);
@@ -60,14 +57,14 @@ final class SiteEvents {
             managers.form();
             try (SimulatedAgents nodes = SimulatedAgents.join(count, TABLES_EVERY,
                     managers.address(0), managers.token("Worker"))) {
-                return new SiteEvents(managers, nodes, stacks, size).run();
+                new SiteEvents(managers, nodes, stacks).run();
             } catch (InterruptedException | ExecutionException failed) {
                 throw new IOException(failed);
             }
         }
     }
 
-    private String run() throws IOException {
+    private void run() throws IOException {
         List<String> ids = nodes.ids();
         int lost = ids.size() / LOST_PART;
         print(String.format(Locale.ROOT, "%d services, %d tasks, %d simulated nodes, 3 managers%n"
@@ -100,7 +97,6 @@ final class SiteEvents {
         event("swarm status", _ -> managers.status());
         event("all tasks are listed", _ -> listTasks());
         event("all stacks are removed", this::removeAll);
-        return size == RunSize.FULL ? "" : text.toString();
     }
 
     private int services() {
@@ -131,12 +127,9 @@ final class SiteEvents {
         }
     }
 
-    /// A full run prints each line at once, because it takes long.
+    /// Prints each line at once, because a run takes long.
     private void print(String line) {
-        text.append(line).append('\n');
-        if (size == RunSize.FULL) {
-            System.out.println(line);
-        }
+        System.out.println(line);
     }
 
     private void deploy(Site site, int count) throws IOException {
@@ -232,7 +225,7 @@ final class SiteEvents {
     }
 
     private void await(String what, Lab.Condition condition) throws IOException {
-        Lab.await(what, size.patience(PATIENCE), () -> {
+        Lab.await(what, PATIENCE, () -> {
             boolean holds = condition.holds();
             Lab.pause(holds ? Duration.ZERO : POLL);
             return holds;

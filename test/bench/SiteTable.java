@@ -45,20 +45,18 @@ final class SiteTable {
 
     private final List<Side> sides;
     private final int stacks;
-    private final RunSize size;
 
-    private SiteTable(List<Side> sides, int stacks, RunSize size) {
+    private SiteTable(List<Side> sides, int stacks) {
         this.sides = sides;
         this.stacks = stacks;
-        this.size = size;
     }
 
-    static String run(Installation installed, int stacks, RunSize size) throws IOException {
+    static String run(Installation installed, int stacks) throws IOException {
         List<Side> ours = new ArrayList<>();
         List<Side> theirs = new ArrayList<>();
         List<String> daemon = List.of(installed.program(), "daemon");
         String version = "";
-        for (int run = 0; run < size.of(RUNS, 1); run++) {
+        for (int run = 0; run < RUNS; run++) {
             try (TestEngine engine = TestEngine.start(Map.of());
                     Lab lab = Lab.ofContainers(engine.host());
                     DockerSwarm docker = DockerSwarm.of(0);
@@ -70,7 +68,7 @@ final class SiteTable {
                 theirs.add(new Side(theirApi, new HostUsage(List.of(docker.pid(0)))));
                 List<Side> both = List.of(ours.getLast(), theirs.getLast());
                 SiteTable table =
-                        new SiteTable(run % 2 == 0 ? both : both.reversed(), stacks, size);
+                        new SiteTable(run % 2 == 0 ? both : both.reversed(), stacks);
                 table.deploy();
                 table.use();
                 table.rest();
@@ -79,10 +77,8 @@ final class SiteTable {
                 lab.kill();
                 Lab.signal("KILL", docker.pid(0));
                 table.restart(theirs.getLast(), docker.host(0), () -> docker.restart(0));
-                if (size == RunSize.FULL) {
-                    System.out.println(text(stacks, version, List.of(ours.getLast()),
-                            List.of(theirs.getLast())));
-                }
+                System.out.println(text(stacks, version, List.of(ours.getLast()),
+                        List.of(theirs.getLast())));
             }
         }
         return text(stacks, version, ours, theirs);
@@ -99,7 +95,7 @@ final class SiteTable {
                 side.site().deploy(stack);
             }
             side.add("create all, s", (System.nanoTime() - begun) / 1e9);
-            Lab.pause(Duration.ofSeconds(size.of(3, 0)));
+            Lab.pause(Duration.ofSeconds(3));
             side.add("create all, s of processor time",
                     (side.host.processorMs() - beforeMs) / 1_000);
         }
@@ -107,26 +103,26 @@ final class SiteTable {
 
     private void use() throws IOException {
         int services = stacks * Site.STACK;
-        time("change a node's label, then one write", size.of(9, 1), (side, round) -> {
+        time("change a node's label, then one write", 9, (side, round) -> {
             side.site().setLabel(side.node, "r" + round);
             side.site().write("config" + round);
         });
-        time("service ls", size.of(9, 1), (side, _) -> side.api.skip("/services?status=true"));
+        time("service ls", 9, (side, _) -> side.api.skip("/services?status=true"));
         time("network ls, the first five calls", 5, (side, _) -> side.api.skip("/networks"));
-        time("network ls, later", size.of(49, 1), (side, _) -> side.api.skip("/networks"));
-        time("service inspect", size.of(199, 1), (side, round) ->
+        time("network ls, later", 49, (side, _) -> side.api.skip("/networks"));
+        time("service inspect", 199, (side, round) ->
                 side.api.skip("/services/" + Site.name(round * 7 % services)));
-        time("service ps", size.of(199, 1), (side, round) -> side.api.skip("/tasks?filters="
+        time("service ps", 199, (side, round) -> side.api.skip("/tasks?filters="
                 + Request.escaped("{\"service\":{\"" + Site.name(round * 7 % services)
                 + "\":true}}")));
-        time("list all tasks", size.of(5, 1), (side, _) -> side.api.skip("/tasks"));
+        time("list all tasks", 5, (side, _) -> side.api.skip("/tasks"));
     }
 
     private void rest() throws IOException {
-        Lab.pause(Duration.ofSeconds(size.of(SETTLE_S, 0)));
+        Lab.pause(Duration.ofSeconds(SETTLE_S));
         List<Double> beforeMs =
                 List.of(sides.getFirst().host.processorMs(), sides.getLast().host.processorMs());
-        int seconds = size.of(IDLE_S, 1);
+        int seconds = IDLE_S;
         Lab.pause(Duration.ofSeconds(seconds));
         for (int i = 0; i < sides.size(); i++) {
             Side side = sides.get(i);

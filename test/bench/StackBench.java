@@ -23,34 +23,31 @@ final class StackBench {
     private static final List<String> SIDES = List.of("swarm", "docker", "engine");
     private static final int HOSTS = 3;
     private static final int BOOTED = 2;
+    private static final int SERVICES = 20;
 
-    private final RunSize size;
-    private final int services;
     /// The seconds, by step and side.
     private final Map<String, Map<String, Samples>> results = new LinkedHashMap<>();
     /// The side that is being measured, and the engines' version; empty before the first.
     private String side = "";
     private String version = "";
 
-    private StackBench(RunSize size) {
-        this.size = size;
-        this.services = size.of(20, 2);
+    private StackBench() {
     }
 
-    static String run(RunSize size) throws IOException {
+    static String run() throws IOException {
         Argument form = new Argument("FORM", System.getProperty("bench.form", ""));
-        List<String> forms = form.word().isEmpty() && size == RunSize.FULL ? SIDES
+        List<String> forms = form.word().isEmpty() ? SIDES
                 : form.among(List.of("swarm", "docker", "engine", "clients", "hosts-10",
                         "hosts-20", "applications"));
         long rounds = new Argument("N", System.getProperty("bench.n", ""))
-                .number(1, 100, size.of(3, 1));
+                .number(1, 100, 3);
         if (form.word().startsWith("hosts-")) {
-            return ManyHosts.run(form.word().equals("hosts-10") ? 10 : 20, rounds, size);
+            return ManyHosts.run(form.word().equals("hosts-10") ? 10 : 20, rounds);
         }
         if (form.word().equals("applications")) {
-            return ApplicationBench.run(rounds, size);
+            return ApplicationBench.run(rounds);
         }
-        StackBench bench = new StackBench(size);
+        StackBench bench = new StackBench();
         try (Installation installed = Installation.make()) {
             for (int round = 0; round < rounds; round++) {
                 for (String each : forms) {
@@ -61,8 +58,7 @@ final class StackBench {
             }
         }
         return "on Docker " + bench.version + ", s, medians of " + rounds + " rounds in turn\n"
-                + bench.table() + (size == RunSize.FULL ? ""
-                        : ManyHosts.run(HOSTS, 1, size) + ApplicationBench.run(1, size));
+                + bench.table();
     }
 
     private void measure(String form, Installation installed) throws IOException {
@@ -90,7 +86,7 @@ final class StackBench {
     }
 
     private void withoutSwarm(StackHosts hosts) throws IOException {
-        PlainStack stack = new PlainStack(hosts, services);
+        PlainStack stack = new PlainStack(hosts, SERVICES);
         start("deploy", hosts, "1", () -> stack.deploy("1"));
         start("update", hosts, "2", () -> stack.update("2"));
         powerOff(hosts);
@@ -107,7 +103,7 @@ final class StackBench {
     private String deploy(String release) {
         StringBuilder file = new StringBuilder("version: '3.8'\nservices:\n");
         StringBuilder networks = new StringBuilder("networks:\n");
-        for (int service = 0; service < services; service++) {
+        for (int service = 0; service < SERVICES; service++) {
             file.append("""
                       s%d:
                         image: busybox:lab
@@ -126,7 +122,7 @@ final class StackBench {
             throws IOException {
         time(step, hosts, () -> {
             action.run();
-            await(hosts, "/containers/json", services,
+            await(hosts, "/containers/json", SERVICES,
                     container -> container.obj("Labels").str("release").equals(release));
         });
     }
@@ -145,10 +141,8 @@ final class StackBench {
         action.run();
         took(step, begun);
         long[] after = hosts.processorMs();
-        if (size == RunSize.FULL) {
-            System.out.printf("    processor ms: machine %d, our daemons %d, their programs %d%n",
-                    after[0] - before[0], after[1] - before[1], after[2] - before[2]);
-        }
+        System.out.printf("    processor ms: machine %d, our daemons %d, their programs %d%n",
+                after[0] - before[0], after[1] - before[1], after[2] - before[2]);
     }
 
     private static void await(StackHosts hosts, String path, int count, Predicate<Json.Obj> test)
@@ -167,9 +161,7 @@ final class StackBench {
     private void add(String step, double seconds) {
         results.computeIfAbsent(step, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(side, _ -> new Samples()).add(seconds);
-        if (size == RunSize.FULL) {
-            System.out.printf(Locale.ROOT, "  %s: %s %.2f s%n", side, step, seconds);
-        }
+        System.out.printf(Locale.ROOT, "  %s: %s %.2f s%n", side, step, seconds);
     }
 
     /// Returns a line for each step: each side's time, and ours as a part of the others'.

@@ -8,7 +8,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
 /// TCP connections to measure: a server that echoes bytes or sends bulk data, and its clients.
-record Traffic(RunSize size) {
+final class Traffic {
     static final int BUFFER_BYTES = 64 << 10;
     /// The first byte of a client that requests bulk data. After any other byte, the server echoes
     /// every byte.
@@ -17,6 +17,9 @@ record Traffic(RunSize size) {
     /// Serves a connection, which is closed afterwards.
     interface Service {
         void serve(SocketChannel client) throws IOException;
+    }
+
+    private Traffic() {
     }
 
     static void serve(ServerSocketChannel listener, Thread.Builder threads, Service service) {
@@ -40,21 +43,21 @@ record Traffic(RunSize size) {
     }
 
     /// The service that the clients below expect.
-    void answer(SocketChannel client) throws IOException {
+    static void answer(SocketChannel client) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(1);
         while (client.read(first.clear()) > 0 && first.get(0) != BULK) {
             client.write(first.flip());
         }
         if (first.get(0) == BULK) {
             ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
-            for (int i = 0; i < size.of(1_000, 10); i++) {
+            for (int i = 0; i < 1_000; i++) {
                 client.write(buffer.clear());
             }
         }
     }
 
     /// Returns the throughput of a new connection, in MB/s.
-    double bulk(InetSocketAddress server) throws IOException {
+    static double bulk(InetSocketAddress server) throws IOException {
         long begun = System.nanoTime();
         long bytes = 0;
         try (SocketChannel client = dial(server)) {
@@ -68,10 +71,10 @@ record Traffic(RunSize size) {
     }
 
     /// Returns the median time of a byte there and back, in microseconds.
-    double pingUs(InetSocketAddress server) throws IOException {
+    static double pingUs(InetSocketAddress server) throws IOException {
         Samples samples = new Samples();
         try (SocketChannel client = dial(server)) {
-            for (int i = 0; i < size.of(500, 10); i++) {
+            for (int i = 0; i < 500; i++) {
                 long begun = System.nanoTime();
                 ping(client);
                 samples.add((System.nanoTime() - begun) / 1e3);

@@ -39,17 +39,16 @@ final class TrafficPeer implements AutoCloseable {
     }
 
     public static void main(String[] none) throws IOException {
-        Traffic traffic = new Traffic(RunSize.FULL);
         try (ServerSocketChannel listener = ServerSocketChannel.open()) {
             Traffic.serve(listener.bind(new InetSocketAddress(PORT)), Thread.ofPlatform().daemon(),
-                    traffic::answer);
+                    Traffic::answer);
             System.out.println("ready");
             BufferedReader in = new BufferedReader(
                     new InputStreamReader(System.in, StandardCharsets.US_ASCII));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 InetSocketAddress server = new InetSocketAddress(line.substring(5), PORT);
-                System.out.println(line.startsWith("bulk") ? traffic.bulk(server)
-                        : traffic.pingUs(server));
+                System.out.println(line.startsWith("bulk") ? Traffic.bulk(server)
+                        : Traffic.pingUs(server));
             }
         }
     }
