@@ -1,7 +1,7 @@
 package swarm.runtime;
 
 /// The timeouts between nodes. Each is a multiple of one unit: the swarm's heartbeat period
-/// (`--dispatcher-heartbeat`), but at least 1 s and at most 10 s. swarm-swarm(1) has the table.
+/// (`--dispatcher-heartbeat`), but at least 1 s and at most 10 s. swarm-swarm(1) has the main ones.
 ///
 /// A timeout guesses that a silent peer is lost, so slow hosts need longer ones. Three kinds of
 /// time do not grow with the unit:

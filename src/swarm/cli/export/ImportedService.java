@@ -21,6 +21,8 @@ import swarm.json.Json;
 ///
 /// Besides the ids a spec changes only where the next `stack deploy` would otherwise restart its
 /// tasks, and where the new swarm needs it.
+///
+/// A service whose update had paused is exported, and so runs, as it did before that update.
 record ImportedService(CommandContext context, Json.Obj content, SortedMap<String, String> ids,
         ImportTarget target, boolean isTrial) {
     private static final String CONTAINER = "TaskTemplate.ContainerSpec.";

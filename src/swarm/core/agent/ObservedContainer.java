@@ -8,6 +8,9 @@ import swarm.core.model.TaskStatus;
 /// The container of a task as the agent last observed it: its id and the result of the last
 /// inspection. After any event that may have changed the container, this is stale. Nothing is
 /// decided on stale data; the engine is asked first.
+///
+/// `docker pause` and `docker commit` end no task. A container that is restarted by hand fails its
+/// task if it was seen stopped, or has other ports afterwards.
 final class ObservedContainer {
     /// The container that was created or found; empty if there is none.
     private Optional<String> id = Optional.empty();

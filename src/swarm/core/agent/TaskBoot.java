@@ -9,6 +9,8 @@ import java.util.Optional;
 ///   been off for any time, and the task may be removed or run elsewhere on the same data.
 /// - A container that ran in an earlier boot has not completed, whatever its exit code: many
 ///   programs exit with 0 when they are asked to stop.
+///
+/// The restart of an engine with `--bridge none` is not detected.
 final class TaskBoot {
     /// The last boot in which the task ran or was allowed to start; empty if none is known. Saved
     /// with the task.

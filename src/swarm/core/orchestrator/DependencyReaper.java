@@ -17,6 +17,9 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
 /// Deletes superseded secrets and configs once nothing refers to them.
+///
+/// A service's previous spec refers to the old content, so a rollback has it. Deploying the same
+/// file again does not end that reference, nor does any deployment before an update has completed.
 public final class DependencyReaper implements ControlLoop {
     /// The ids of those to check.
     private final TreeSet<String> dirty = new TreeSet<>();

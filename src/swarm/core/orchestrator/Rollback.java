@@ -18,6 +18,9 @@ import swarm.core.store.View;
 /// run. If an update has paused or would be rolled back, the old tasks may be gone already. So
 /// their secrets, configs and networks cannot be removed before the new tasks run.
 ///
+/// While an update may roll back, a failed new task restarts only after the monitoring period, or
+/// after a minute at most. During the rollback it does not restart.
+///
 /// Departs: Docker removes them and rolls back automatically in any case, and replaces running
 /// tasks by ones that cannot start.
 public final class Rollback {

@@ -30,6 +30,10 @@ import swarm.core.store.View;
 ///
 /// All progress is stored in the slots. This class only counts them, and reads those that changed.
 /// It is replaced whenever the service changes.
+///
+/// Slots whose task does not run get the first turns. If a failure is tolerated, a slot that still
+/// has the old version is tried again after the others, as often as the restart policy allows. If
+/// it never succeeds, the update pauses.
 final class RollingUpdate {
     /// The least duration of an automatic rollback. Docker's client polls five times a second, and
     /// prints the reason only if it sees the rollback in progress.

@@ -15,6 +15,10 @@ import swarm.core.slots.SlotTimers;
 
 /// Moves a slot through the stages of its [UpdateProgress], and stores the failure of a new task.
 /// A new leader counts the time of the present stage again.
+///
+/// A new task has also failed if the old task is gone, and no node fits the new version although a
+/// node fits the old one. If the update has stopped a replica, and no node can take its new task,
+/// the other slots wait 30 seconds, or the rest of the update delay.
 record UpdateMonitor(SlotState slot, SlotTimers timers) {
     /// Minimum monitoring time after the delay.
     private static final long BEYOND_DELAY_MS = 1_000;

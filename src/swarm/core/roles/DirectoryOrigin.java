@@ -4,6 +4,9 @@ package swarm.core.roles;
 /// the node's key, so the managers cannot tell it from an original that is switched off.
 ///
 /// To *claim* a directory is to write that record again, which makes the directory the original.
+///
+/// The clone of a whole disk that keeps the machine's UUID passes for the original. The managers
+/// refuse it only while the original is connected.
 public enum DirectoryOrigin {
     /// The same files on the same machine, or a directory without the record.
     ORIGINAL,

@@ -9,6 +9,8 @@ import swarm.runtime.Subprocess;
 
 /// Changes the MTU of the interfaces on a network when the smallest MTU of the nodes is no longer
 /// the one that the network was created with. Containers keep running and keep their connections.
+///
+/// Reaching the containers needs the programs `lsns` and `nsenter`.
 final class Mtu {
     /// The index of the container's end of a link, and the number of its network namespace.
     private static final Pattern PEER = Pattern.compile("@if([0-9]+):.* link-netnsid ([0-9]+)");

@@ -28,6 +28,10 @@ import swarm.net.dns.Zone;
 /// | `DROPPED` | a dropped query | a container's own servers do not get it either | after 10 s |
 ///
 /// Each chain is made by one method, in the order in which a query meets them.
+///
+/// The rules need the iptables modules `socket`, `recent`, `string` and `u32`. They work for about
+/// 250 networks, and 500 names of the swarm that contain a dot. Otherwise all queries wait for the
+/// daemon.
 final class NameRules {
     /// The owner of the chains for all networks together; no network has the number 0.
     static final String CHAIN = "SWARM-0";

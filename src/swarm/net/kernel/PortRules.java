@@ -18,7 +18,7 @@ import swarm.core.routes.RouteTables;
 import swarm.core.routes.Translation;
 
 /// The iptables rules that a node has once: those of its published ports, and those that close its
-/// tunnel to strangers. swarm-net(7) follows a packet through them.
+/// tunnel to strangers. [PortTunnel] follows a packet through them.
 ///
 /// The node that a client has reached changes only the destination: to the address by which it
 /// calls the task's node, and the task's port there. The task's node reads the caller from that

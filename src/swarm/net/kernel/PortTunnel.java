@@ -11,7 +11,15 @@ import swarm.core.routes.RouteTables;
 /// The tunnel for published ports: one routed vxlan device with the id 0, which no network can
 /// have. Each other node has a neighbour entry, and a routing table for the replies to it.
 ///
-/// swarm-net(7) has "The way of a packet". For that packet from node 1, node 2 has:
+/// A client connects to port 8080 of node 1. The task runs on node 2, behind its port 40001.
+/// 1. Node 1 changes only the destination, to 240.0.32.1:40001. That is the address by which node 1
+///    calls node 2: 240.0.0.0 + 4096 * 2 + 1. The leader gives each node its number.
+/// 2. The route to this address is the tunnel, which sends the packet to port 4789 of node 2.
+/// 3. Node 2 reads the caller from the address, marks the connection with it, and changes the
+///    destination to the container. The task sees the client's address.
+/// 4. The reply has the mark, so node 2 routes it back into the tunnel.
+///
+/// For that packet, node 2 has:
 ///
 /// | what | example | purpose |
 /// |---|---|---|

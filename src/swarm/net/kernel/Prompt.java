@@ -11,6 +11,11 @@ import swarm.core.routes.Translation;
 /// SYN on an open connection with an ACK, whatever its sequence number (RFC 5961 §4.2). The segment
 /// has the flag ACK too, because conntrack would take a bare SYN for a new connection.
 ///
+/// Without the segment, only the client's next packet gets the reset. So a client that only listens
+/// needs keepalives if a firewall drops the segment, or if the daemon lacks CAP_NET_RAW. It also
+/// needs them if the task's node has restarted the task without a manager, while the two nodes
+/// could not reach each other.
+///
 /// @param client the client's IPv4 address, as a number
 record Prompt(Translation dialled, long client, int clientPort) {
     /// The size of each header without options, that of IPv4 and that of TCP.

@@ -27,6 +27,10 @@ import swarm.json.JsonException;
 ///
 /// Clients ask for the digest when the user names an image. For an update this class asks the
 /// engine and the registry for the facts from which [ImageChoice] decides.
+///
+/// If the registry does not answer, an image that was pulled on this manager runs unless it is
+/// older than the service's. A manager that lacks the service's image compares with the age of its
+/// tasks.
 public record ImageResolver(ImageOrigins origins, View view, NodeId self) {
     private static final String AUTH = "x-registry-auth";
     private static final String MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";

@@ -13,6 +13,9 @@ import swarm.io.wire.IpText;
 import swarm.runtime.HostInterface;
 
 /// The address at which other nodes reach this node's containers, and the link that it is on.
+///
+/// If a worker loses its advertised address, its tunnels move to the address from which it reaches
+/// the managers.
 public final class DataPathAddress {
     /// The interfaces of engines and of this program, which reach no other host.
     private static final Pattern INSIDE =
