@@ -94,14 +94,14 @@ final class Page {
 
     private void example(Deque<Line> lines) {
         Line fence = lines.remove();
-        write(".PP\n.EX");
+        write(".PP\n.in +2n\n.EX");
         take(lines, line -> !line.text().equals("```"))
                 .forEach(line -> write("\\&" + Spans.literal(line.text())));
         if (lines.isEmpty()) {
             throw fence.refused("this example has no end");
         }
         lines.remove();
-        write(".EE");
+        write(".EE\n.in");
     }
 
     private void item(String marker, Deque<Line> lines) {

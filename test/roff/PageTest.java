@@ -40,13 +40,13 @@ class PageTest {
     }
 
     @Test void exampleCanBeCopied() {
-        assertEquals(".PP\n.EX\n# \\(aq\\(ga\\(ha\\(ti\\-\\e\n\n.EE\n",
+        assertEquals(".PP\n.in +2n\n.EX\n# \\(aq\\(ga\\(ha\\(ti\\-\\e\n\n.EE\n.in\n",
                 body("```sh\n# '`^~-\\\n\n```"));
     }
 
     @Test void textIsNeverARequestOfRoff() {
         assertTrue(whole("# a - b\n\n.one\n\n```\n.two\n```")
-                .endsWith("\\&.one\n.PP\n.EX\n\\&.two\n.EE\n"));
+                .endsWith("\\&.one\n.PP\n.in +2n\n.EX\n\\&.two\n.EE\n.in\n"));
     }
 
     @Test void itemsHaveMarkersOrTermsAndFurtherBlocks() {
@@ -61,9 +61,11 @@ class PageTest {
                 Type:
                 .RS
                 .PP
+                .in +2n
                 .EX
                  ls
                 .EE
+                .in
                 .RE
                 """, body("- one\n  two\n- `-f`\\\n  Forces.\n\n"
                         + "1. Type:\n\n   ```\n    ls\n   ```"));
