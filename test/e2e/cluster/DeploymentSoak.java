@@ -12,6 +12,7 @@ import e2e.examples.Document;
 import e2e.upgrade.ReleasedJar;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
@@ -118,18 +119,21 @@ class DeploymentSoak {
     }
 
     @Test void pipelineOfTheGuideStopsAtTheStepThatFails() throws IOException {
-        String recipe =
-                Document.section(Document.read("man/swarm-guide.7.md"), "DEPLOY FROM A PIPELINE");
-        String script = "cd " + lab.dir() + "\n" + Document.examples(recipe).getFirst()
-                .replace("busybox", "--no-resolve-image busybox:lab")
+        List<String> files = Document.examples(
+                Document.section(Document.read("man/swarm-guide.7.md"), "DEPLOY FROM A PIPELINE"));
+        Files.writeString(lab.dir().resolve("base.yml"),
+                files.getFirst().replace("busybox", "busybox:lab"));
+        Files.writeString(lab.dir().resolve("password"), "word");
+        String script = "cd " + lab.dir() + "; set -- busybox:lab\n" + files.get(2)
+                .replace("web.yml", "shop.yml")
                 .replace("stack deploy", "stack deploy --resolve-image=never");
         writeStack("1", "rollback");
         lab.shell(script).ok();
         writeStack("2", "rollback");
-        assertEquals(1, lab.shell(script.replace("echo migrated", "false")).status());
+        assertEquals(1, lab.shell(script.replace(" cat ", " false ")).status());
         writeStack("sick", "rollback");
         assertEquals(1, lab.shell(script).status());
-        assertEquals("1 1", versions("shop_web"));
+        assertEquals("1 1", versions("blog_web"));
     }
 
     @Test void waitOnAFollowerOutlastsALeaderOfTheLastRelease()
