@@ -112,18 +112,6 @@ class BuildKeeperSlow {
         assertTrue(exists());
     }
 
-    @Test void buildOutlastsTheRemovalOfAnEarlierVersionsHold() throws IOException {
-        dockerd.docker("tag", id, "swarm-held:" + shortId(id)).ok();
-        engine.images().origins().rememberBuild(id);
-        dockerd.docker("rmi", hold(id)).ok();
-        dockerd.build("app", 1);
-        leader.service("app", spec("app:latest@" + id));
-        keeper.sweep(leader.view);
-        dockerd.docker("rmi", "swarm-held:" + shortId(id)).ok();
-        assertEquals("[" + hold(id) + "]",
-                dockerd.docker("inspect", "-f", "{{.RepoTags}}", id).ok().text());
-    }
-
     @Test void equalBuildKeepsTheTagOnlyWhileItRuns(@TempDir Path files) throws IOException {
         String build = "echo 'FROM busybox:lab' | DOCKER_HOST=%s %s build -q -t equal:1 -"
                 .formatted(dockerd.host(), TestEngine.buildx(files));

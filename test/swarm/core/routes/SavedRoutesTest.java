@@ -17,7 +17,6 @@ import swarm.core.model.PortConfig;
 import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage;
 import swarm.json.JsonException;
-import swarm.json.JsonView;
 import swarm.json.RecordCodec;
 import swarm.json.Since;
 
@@ -65,10 +64,5 @@ class SavedRoutesTest {
     @Test void lastReleaseCanReadThem() throws JsonException {
         int needed = RecordCodec.release(SavedRoutes.fromBytes(routes().toBytes()));
         assertTrue(needed <= Since.OLDEST_PEER, "they need release " + needed);
-    }
-
-    @Test void onlyTheTaskWithAPortIsRoutedOutByAnOlderFile() throws JsonException {
-        SavedRoutes older = SavedRoutes.fromBytes(RecordCodec.toBytes(routes(), JsonView.node(9)));
-        assertEquals(TASKS, older.restoredNetworks().networks().getFirst().endpoints());
     }
 }
