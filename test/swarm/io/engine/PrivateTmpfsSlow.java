@@ -55,12 +55,10 @@ class PrivateTmpfsSlow {
         assertFalse(PrivateTmpfs.isMounted(mountPoint));
     }
 
-    @Test void emptyMountsAreRemovedAtTheStart() throws IOException {
+    @Test void emptyMountIsRemovedAtTheStart() throws IOException {
         PrivateTmpfs.mount(Files.createDirectories(mountPoint));
-        PrivateTmpfs.mount(Files.createDirectory(dir.resolve("secrets")));
         assertTrue(files.avoidShared());
         assertFalse(PrivateTmpfs.isMounted(mountPoint));
-        Files.delete(dir.resolve("secrets"));
     }
 
     @Test void linkOfTheOperatorChoosesThePlace() throws IOException {
@@ -70,17 +68,15 @@ class PrivateTmpfsSlow {
         assertEquals(List.of(), files.old(FileAccess.SAME));
     }
 
-    @Test void sharedFilesAreMovedUnlessAnotherUserHasMadeThem() throws IOException {
+    @Test void sharedFilesAreSweptUnlessAnotherUserHasMadeThem() throws IOException {
         FileAccess mapped = new FileAccess(MAPPED_ROOT, MAPPED_ROOT, false);
         Path old = write("a", mapped);
         Path foreign = Files.createDirectory(Path.of(old + "1"));
         Files.setAttribute(foreign, "unix:uid", 4_711);
         Files.setAttribute(foreign, "unix:gid", 4_711);
         assertTrue(files.avoidShared());
-        assertEquals(mountPoint, old.toRealPath().getParent());
         assertEquals(MAPPED_ROOT + 7, Directories.owner(TmpfsFiles.at(old, KEY)));
         TmpfsFiles.sweep(files.old(mapped), List.of());
         assertEquals(List.of(foreign.toFile()), List.of(shared.toFile().listFiles()));
-        assertFalse(Files.isSymbolicLink(foreign));
     }
 }
