@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import swarm.core.model.Node;
@@ -131,18 +132,11 @@ class DeploymentTableTest {
         assertTrue(row.status != 0 || site.world.now().equals(before), "it has waited again");
     }
 
-    /// Only a slot's record shows that a chore is between two runs. Only the leader has the task
-    /// whose exit with 0 has caused a rollback.
-    static Stream<Row> rowsThatTheListsExplain() {
-        return rows().filter(row -> !row.name.matches(".*chore.*|migration undone"));
-    }
-
-    @ParameterizedTest
-    @MethodSource("rowsThatTheListsExplain")
-    void statusIsRightFromTheListsOfADaemonWithoutDeployments(Row row) {
+    @Test void daemonWithoutDeploymentsIsRefused() {
+        site.create("good");
         site.lacksDeployments = true;
-        deploy(row);
-        check(row);
+        String shown = site.expect(1, WAIT);
+        assertTrue(shown.contains("cannot follow service web: this daemon is Docker's"), shown);
     }
 
     private void deploy(Row row) {

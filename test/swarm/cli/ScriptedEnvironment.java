@@ -127,7 +127,29 @@ final class ScriptedEnvironment implements Environment {
                 headers.addAll(List.of(field.name(), field.value()));
             }
         }
-        return answer(ask);
+        return target.endsWith("?deployment=1") ? withDeployment(ask) : answer(ask);
+    }
+
+    /// Returns a service with a deployment, which follows from its next lists of tasks unless the
+    /// script has one. The service is then read again, so each reading takes two of its bodies.
+    private Answer withDeployment(String ask) throws CommandException {
+        Answer found = answer(ask);
+        Json.Obj service = json(found).asObj();
+        if (found.status() != 200 || service.find("Deployment").isPresent()) {
+            return answer(found.status(), service.text(), "");
+        }
+        String filter = "\"service\":{\"" + service.str("ID") + "\":true}}";
+        Json all = json(answer("GET /tasks?filters={" + filter));
+        Answer upToDate = answer("GET /tasks?filters={\"_up-to-date\":{\"true\":true}," + filter);
+        if (upToDate.status() != 200) {
+            return upToDate;
+        }
+        return answer(200, ScriptedDeployment.addedTo(json(answer(ask)).asObj(), all,
+                json(upToDate), json(answer("GET /nodes")), time).text(), "");
+    }
+
+    private static Json json(Answer answer) throws CommandException {
+        return Json.parseOrNull(answer.bytes());
     }
 
     private Answer answer(String ask) {
