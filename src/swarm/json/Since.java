@@ -9,7 +9,8 @@ import java.lang.annotation.Target;
 /// Nodes of earlier releases reject anything unknown. So it is left out of messages to them, and of
 /// the log while a manager may be of such a release. Every addition to stored or sent data must be
 /// marked `@Since(Since.RELEASE)`, with the number instead of the name. `StoredTypesTest`
-/// compares the data with that of each earlier release, and fails if a mark is missing.
+/// compares the data with that of each release since [#OLDEST_PEER], and fails if a mark is
+/// missing. A mark is deleted once the oldest peer knows what it marks.
 ///
 /// If nothing is set in such a component, every release can read the value. From release 11 on, a
 /// node also ignores such a component in most of its own files, see

@@ -15,7 +15,6 @@ import swarm.core.model.Subnet;
 import swarm.core.model.Version;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
-import swarm.json.RecordCodec;
 
 /// The labels of a service that set what its tasks get of their host.
 final class HostLabelsTest {
@@ -72,12 +71,10 @@ final class HostLabelsTest {
                 update("'swarm.publish-addr':'10.1.2.3/16'").spec().publishSubnet());
     }
 
-    /// Agents save their tasks with the fields of release 3.
-    @Test void cdiNamesReachEarlierWorkersAndSavedTasks() {
+    @Test void cdiNamesAreKeptApartFromDeviceFiles() {
         HostSettings host = settings("devices", "nvidia.com/gpu=all,/dev/a, a.b/c=1:0");
         assertEquals(List.of("nvidia.com/gpu=all", "a.b/c=1:0"), host.cdiNames());
         assertEquals(settings("devices", "/dev/a").devices(), host.deviceFiles());
-        assertTrue(RecordCodec.release(host) <= 3);
     }
 
     private ApiResponse askWithContainerLabel(String labels, String label) {
@@ -120,10 +117,11 @@ final class HostLabelsTest {
         assertNotEquals(larger, update("").specVersion());
     }
 
-    @Test void settingsNeedThisReleaseAndComeOnlyFromLabels() {
+    @Test void settingsComeOnlyFromLabels() {
         assertEquals(200, ask("", "'Host':{'Privileged':true},").status());
-        assertEquals(1, RecordCodec.release(swarm.service("web")));
-        assertEquals(3, RecordCodec.release(update("'swarm.publish-addr':'0.0.0.0/0'")));
+        assertEquals(Optional.empty(), swarm.service("web").spec().taskTemplate().host());
+        assertTrue(update("'swarm.publish-addr':'0.0.0.0/0'").spec().taskTemplate().host()
+                .isPresent());
         assertFalse(new String(swarm.ask("GET", "/services/web", "", "").body(),
                 StandardCharsets.UTF_8).contains("\"Host\""));
     }

@@ -138,10 +138,9 @@ class ImageChoiceTest {
     }
 
     @Test
-    void lastTwentyDigestsAreStoredSoThatTheOldestPeerReadsThem() throws JsonException {
+    void lastTwentyDigestsAreStored() throws JsonException {
         Service service = service("a b c d e f g h i j k l m n o p q r s t u v v v");
         assertEquals("b c d e f g h i j k l m n o p q r s t u", service.formerDigests());
-        assertEquals(4, RecordCodec.release(service));
     }
 
     @Test

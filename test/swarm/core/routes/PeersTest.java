@@ -8,18 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import swarm.core.dispatcher.DispatcherFixture;
-import swarm.core.model.Backend;
 import swarm.core.model.DataPath;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.NodeProblems;
 import swarm.core.model.Peer;
-import swarm.core.model.PortConfig;
 import swarm.core.model.Problem;
-import swarm.core.model.Subnet;
-import swarm.core.model.TaskId;
 import swarm.core.protocol.AgentMessage;
-import swarm.json.JsonException;
 
 /// The numbers and addresses of nodes, and what agents are sent about them.
 class PeersTest extends DispatcherFixture {
@@ -98,15 +93,5 @@ class PeersTest extends DispatcherFixture {
         settle();
         return NodeProblems.takenAddresses(committed.nodes()).stream().map(Problem::subject)
                 .toList();
-    }
-
-    @Test void olderNodeOpensNoPortThatIsLimitedToSomeAddresses() throws JsonException {
-        Backend limited = new Backend(new TaskId("t"), "t", "10.0.0.1", List.of(new PortConfig("",
-                "tcp", 40_001, 80, Optional.empty()))).on(Optional.of(N1),
-                        Subnet.parse("127.0.0.0/8"));
-        assertEquals(1, limited.published().size());
-        assertEquals(List.of(), ((AgentMessage.PortBackends) AgentMessage.ToAgent.fromBytes(
-                new AgentMessage.PortBackends(true, List.of(limited), List.of()).toBytes(2)))
-                .backends().getFirst().published());
     }
 }
