@@ -28,18 +28,6 @@ public final class Template {
     /// The number of blocks and `template` actions around the present node.
     private int depth;
 
-    /// A template that cannot be parsed or expanded, and why.
-    public static final class TemplateException extends Exception {
-        private static final long serialVersionUID = 1;
-        /// Messages quote values, and are stored in the statuses of tasks.
-        private static final int LENGTH_MAX = 2_000;
-
-        TemplateException(String message) {
-            super("template: " + (message.length() <= LENGTH_MAX ? message
-                    : message.substring(0, LENGTH_MAX) + "..."));
-        }
-    }
-
     /// Expands many templates, which together have the limits of a single one.
     public static final class Batch {
         private final Json.Obj data;

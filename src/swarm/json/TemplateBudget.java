@@ -1,7 +1,6 @@
 package swarm.json;
 
 import java.util.Map;
-import swarm.json.Template.TemplateException;
 
 /// All limits of templates, which are untrusted input that managers expand. Work is counted in
 /// characters, and a result is paid for before it is built. So one limit bounds time and memory.

@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import swarm.json.Template.TemplateException;
 
 /// The functions of templates: Go's own, those of Docker's client, and
 /// swarmkit's `join` of strings.

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import swarm.json.Template.TemplateException;
 import swarm.json.TemplateNode.Action;
 import swarm.json.TemplateNode.Call;
 import swarm.json.TemplateNode.Expression;

@@ -46,7 +46,7 @@ class TemplateFuzzTest {
             long before = THREADS.getCurrentThreadAllocatedBytes();
             try {
                 assertTrue(Template.expand(text, DATA).length() <= 1 << 20, text);
-            } catch (Template.TemplateException e) {
+            } catch (TemplateException e) {
                 assertTrue(e.getMessage().contains("more than"), e.getMessage() + ": " + text);
                 refused++;
             } catch (OutOfMemoryError e) {

@@ -24,12 +24,12 @@ class TemplateTest {
                     .with("Labels", Json.obj().with("b.c", "2").with("a", "1")))
             .with("Task", Json.obj().with("Slot", "3"));
 
-    private static String expand(String text) throws Template.TemplateException {
+    private static String expand(String text) throws TemplateException {
         return Template.expand(text, SERVICE);
     }
 
     private static String wrong(String text) {
-        return assertThrows(Template.TemplateException.class, () -> expand(text), text)
+        return assertThrows(TemplateException.class, () -> expand(text), text)
                 .getMessage();
     }
 
@@ -44,7 +44,7 @@ class TemplateTest {
             if (call.startsWith("#")) {
                 continue;
             } else if (call.startsWith("! ", end + 1)) {
-                checks.add(() -> assertThrows(Template.TemplateException.class,
+                checks.add(() -> assertThrows(TemplateException.class,
                         () -> Template.expand(template, row), template));
             } else {
                 String printed = call.substring(end + 1).replaceAll("(?m)^> ", "");
@@ -57,7 +57,7 @@ class TemplateTest {
     }
 
     @Test
-    void servicesUseFieldsLabelsAndSwarmkitsJoin() throws Template.TemplateException {
+    void servicesUseFieldsLabelsAndSwarmkitsJoin() throws TemplateException {
         assertEquals("web-3", expand("{{join \"-\" .Service.Name .Task.Slot}}"));
         assertEquals("003", expand("{{printf \"%03s\" .Task.Slot}}"));
         assertEquals("b", expand("{{if eq .Task.Slot \"1\"}}a{{else}}b{{end}}"));
@@ -81,17 +81,17 @@ class TemplateTest {
     }
 
     @Test
-    void missingValuesPrintNothingWhereAllowed() throws Template.TemplateException {
+    void missingValuesPrintNothingWhereAllowed() throws TemplateException {
         List<String> optional = List.of("Status");
         assertEquals("[]", Template.expand("[{{.Status.State}}{{.Task.Nothing}}]", SERVICE,
                 optional, new TreeMap<>()));
-        assertThrows(Template.TemplateException.class, () ->
+        assertThrows(TemplateException.class, () ->
                 Template.expand("{{.Nothing}}", SERVICE,
                 optional, new TreeMap<>()));
     }
 
     @Test
-    void callersFunctionsAreCalled() throws Template.TemplateException {
+    void callersFunctionsAreCalled() throws TemplateException {
         TreeMap<String, UnaryOperator<Json>> more = new TreeMap<>();
         more.put("twice", value -> new Json.Str(value.asStr() + value.asStr()));
         assertEquals("33", Template.expand("{{twice .Task.Slot}}", SERVICE, List.of(), more));
@@ -130,7 +130,7 @@ class TemplateTest {
     }
 
     @Test
-    void largeTemplatesAndValuesAreExpanded() throws Template.TemplateException {
+    void largeTemplatesAndValuesAreExpanded() throws TemplateException {
         String large = "x".repeat(1_000_000);
         assertEquals(large + "3", expand(large + "{{.Task.Slot}}"));
         assertEquals("3".repeat(5_000), expand("{{.Task.Slot}}".repeat(5_000)));
@@ -147,7 +147,7 @@ class TemplateTest {
             for (int to = from; to <= all.length(); to++) {
                 try {
                     expand(all.substring(from, to));
-                } catch (Template.TemplateException templateException) {
+                } catch (TemplateException templateException) {
                     assertTrue(templateException.getMessage()
                             .startsWith("template"), templateException.getMessage());
                 }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import swarm.json.Json;
 import swarm.json.Template;
+import swarm.json.TemplateException;
 
 /// Formats values for people, and expands templates with them.
 public final class HumanFormat {
@@ -23,7 +24,7 @@ public final class HumanFormat {
     static String row(String template, Json.Obj row) throws CommandException {
         try {
             return Template.expand(template, row);
-        } catch (Template.TemplateException templateException) {
+        } catch (TemplateException templateException) {
             throw CommandException.of(templateException.getMessage());
         }
     }
@@ -38,7 +39,7 @@ public final class HumanFormat {
         functions.put("ago", value -> new Json.Str(ago(now, value.asStr())));
         try {
             return Template.expand(template, object, OPTIONAL, functions);
-        } catch (Template.TemplateException templateException) {
+        } catch (TemplateException templateException) {
             throw CommandException.of(templateException.getMessage());
         }
     }

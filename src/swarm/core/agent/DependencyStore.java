@@ -15,6 +15,7 @@ import swarm.core.protocol.DependencyUse;
 import swarm.json.GoString;
 import swarm.json.Json;
 import swarm.json.Template;
+import swarm.json.TemplateException;
 
 /// The secrets and configs that managers sent for this node's tasks. They are only kept in memory.
 /// After a restart the agent waits for them again before it creates a container that needs one.
@@ -89,7 +90,7 @@ final class DependencyStore {
         String text;
         try {
             text = Template.expand(GoString.of(spec.data()), data, List.of(), functions);
-        } catch (Template.TemplateException templateException) {
+        } catch (TemplateException templateException) {
             throw new UnusableException(
                     "expanding " + spec.name() + " failed: " + templateException.getMessage());
         }

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.json.Json;
 import swarm.json.Template;
+import swarm.json.TemplateException;
 
 /// The result of expanding the templates in a container's spec. The host name, environment values
 /// and mounts may contain templates, such as `{{.Service.Name}}-{{.Task.Slot}}` or
@@ -80,13 +81,13 @@ public sealed interface TemplateExpansion {
             }
             place = "hostname \"" + spec.hostname() + "\"";
             return new Expanded(spec.expanded(batch.expand(spec.hostname()), env, mounts));
-        } catch (Template.TemplateException templateException) {
+        } catch (TemplateException templateException) {
             return new Invalid("expanding " + place + " failed: " + templateException.getMessage());
         }
     }
 
     private static Mount expanded(Mount mount, Template.Batch batch)
-            throws Template.TemplateException {
+            throws TemplateException {
         Optional<Mount.VolumeOptions> volume = mount.volumeOptions();
         if (volume.isPresent()) {
             Mount.VolumeOptions old = volume.get();
@@ -103,7 +104,7 @@ public sealed interface TemplateExpansion {
     }
 
     private static SortedMap<String, String> expanded(SortedMap<String, String> values,
-            Template.Batch batch) throws Template.TemplateException {
+            Template.Batch batch) throws TemplateException {
         TreeMap<String, String> expanded = new TreeMap<>();
         for (var value : values.entrySet()) {
             expanded.put(value.getKey(), batch.expand(value.getValue()));

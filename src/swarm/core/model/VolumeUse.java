@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import swarm.json.Template;
+import swarm.json.TemplateException;
 
 /// A named local volume that a task mounts, and whether the task can write to it.
 public record VolumeUse(String name, boolean writes) {
@@ -46,7 +47,7 @@ public record VolumeUse(String name, boolean writes) {
             return new Template.Batch(TemplateExpansion.data(task,
                     task.nodeId().orElse(new NodeId("")), "", new Placement.Platform("", "")))
                     .expand(mount.source());
-        } catch (Template.TemplateException invalid) {
+        } catch (TemplateException invalid) {
             return mount.source();
         }
     }
