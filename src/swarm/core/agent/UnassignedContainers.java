@@ -134,7 +134,7 @@ final class UnassignedContainers {
     Optional<String> delay(TaskMachine next, AgentConfig self) {
         Task task = next.task();
         boolean hasAddress = !task.networks().isEmpty()
-                || task.endpoint().filter(endpoint -> !endpoint.bound().isEmpty()).isPresent();
+                || task.endpoint().filter(spec -> !spec.portsToBind().isEmpty()).isPresent();
         for (Removal old : removals.values()) {
             boolean hasData = old.alive
                     && Writers.Writer.of(old.container).sharesWith(next.writer());

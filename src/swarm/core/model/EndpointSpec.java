@@ -15,7 +15,7 @@ public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
     /// Returns the ports to bind on a task's node. Ports of mode host stay as they are. For each
     /// port that the whole swarm publishes, the node chooses a port through which the other nodes
     /// reach the task.
-    public List<PortConfig> bound() {
+    public List<PortConfig> portsToBind() {
         return ports.stream().map(port -> port.onHost() ? port : new PortConfig("",
                 port.protocol(), port.targetPort(), 0, port.publishMode())).distinct().toList();
     }
@@ -24,7 +24,7 @@ public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
     /// publishes a port does not count, because the routes take it from the service.
     public boolean bindsSameAs(EndpointSpec other) {
         return mode.orElse(Mode.VIP) == other.mode.orElse(Mode.VIP)
-                && bindings().equals(other.bindings());
+                && comparedKeys().equals(other.comparedKeys());
     }
 
     /// Returns whether each number that this spec names is among the `published` ports. Clients of
@@ -35,7 +35,8 @@ public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
                         && its.targetKey().equals(port.targetKey())));
     }
 
-    private TreeSet<String> bindings() {
+    /// Returns a key for each of the [#portsToBind], without its name and its position.
+    private TreeSet<String> comparedKeys() {
         return new TreeSet<>(ports.stream().map(port -> port.onHost()
                 ? port.publishedPort() + ":" + port.targetKey() : port.targetKey()).toList());
     }
@@ -45,8 +46,8 @@ public record EndpointSpec(Optional<Mode> mode, List<PortConfig> ports) {
         return ports.stream().filter(PortConfig::onHost).toList();
     }
 
-    /// Returns the given ports that a task binds on its node, as `number/protocol`.
-    public List<String> boundPorts() {
+    /// Returns the numbers that a task takes from all others on its node, as `number/protocol`.
+    public List<String> reservedPorts() {
         return hostPorts().stream().filter(port -> port.publishedPort() != 0)
                 .map(PortConfig::publishedKey).toList();
     }

@@ -178,6 +178,6 @@ final class NodeInfo {
 
     /// Returns the ports that the task binds on its node, as `number/protocol`.
     static List<String> hostPorts(Task task) {
-        return task.endpoint().map(EndpointSpec::boundPorts).orElse(List.of());
+        return task.endpoint().map(EndpointSpec::reservedPorts).orElse(List.of());
     }
 }
