@@ -12,6 +12,7 @@ import swarm.core.agent.AgentConfig;
 import swarm.core.agent.AgentInput;
 import swarm.core.agent.AgentLog;
 import swarm.core.agent.SavedTasks;
+import swarm.core.migration.OldFiles;
 import swarm.core.model.Ids;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
@@ -366,7 +367,8 @@ public final class SwarmNode implements AutoCloseable {
     private static SavedTasks restored(StateFiles files) throws IOException {
         Optional<byte[]> saved = files.read(StateDir.AGENT);
         try {
-            return saved.isEmpty() ? SavedTasks.NONE : SavedTasks.fromBytes(saved.get());
+            return saved.isEmpty() ? SavedTasks.NONE
+                    : SavedTasks.fromBytes(OldFiles.converted(StateDir.AGENT, saved.get()));
         } catch (JsonException e) {
             throw new IOException("the agent's saved tasks are damaged (" + e.getMessage()
                     + "); remove " + StateDir.AGENT + " from the state directory: the manager "

@@ -13,8 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.api.ApiResponse;
 import swarm.core.model.Problem;
+import swarm.core.model.Service;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
+import swarm.core.model.UpdateStatus;
 import swarm.core.store.Change;
 import swarm.json.Json;
 
@@ -182,6 +184,21 @@ class DeploymentTest {
         site.expect(1, UPDATE + "-q --image absent web");
         assertEquals("web\n", site.world.out.toString());
         assertTrue(site.world.err.toString().contains("No such image"), site.world.err::toString);
+    }
+
+    /// Releases before 0.10.0 did not store the task with the update's status.
+    @ParameterizedTest
+    @ValueSource(strings = {"pause", "rollback"})
+    void newLeaderFindsTheFailureThatAnEarlierReleaseDidNotStore(String action) {
+        start("--update-failure-action " + action + " v1");
+        site.expect(1, UPDATE + "--image crash web");
+        Service service = site.leader.view.services().getFirst();
+        UpdateStatus status = service.updateStatus().orElseThrow();
+        site.leader.apply(new Change.Update(service.withUpdateStatus(new UpdateStatus(
+                status.state(), status.startedAt(), status.completedAt(), status.message()))));
+        site.leader.elect();
+        assertEquals("task: non-zero exit (3)", site.leader.view.services().getFirst()
+                .updateStatus().flatMap(UpdateStatus::failure).orElseThrow().status().err());
     }
 
     @Test void rollbackByHandShowsNoEarlierFailure() {

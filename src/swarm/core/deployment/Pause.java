@@ -30,11 +30,9 @@ record Pause(Service service, Workload workload, List<ObservedSlot> slots, Insta
         return slots.stream().filter(condition).count();
     }
 
-    /// A status that was stored before 0.10.0 lacks its task.
     private boolean followsExitWith0() {
         return service.updateStatus().flatMap(UpdateStatus::failure)
-                .map(task -> task.status().state() == TaskState.COMPLETE)
-                .orElseGet(() -> slots.stream().anyMatch(ObservedSlot::isCompleted));
+                .filter(task -> task.status().state() == TaskState.COMPLETE).isPresent();
     }
 
     private boolean works(ObservedSlot slot) {

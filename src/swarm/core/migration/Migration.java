@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import swarm.core.model.ImageReference;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Slot;
@@ -23,8 +26,10 @@ import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
-/// Finds the services, tasks and slots of an old form in a leader's first view, and converts them:
+/// Finds the objects of an old form in a leader's first view, and converts them:
 ///
+/// - A node's problems are a list.
+/// - A service whose update has failed knows the task that was the reason.
 /// - A service knows its former images by their digests alone.
 /// - A task without a node may not start yet.
 /// - The error of a task has a kind.
@@ -34,12 +39,17 @@ import swarm.core.store.View;
 /// Tasks come first, because the roles are derived from them. An interrupted conversion is
 /// continued by the next leader.
 public final class Migration implements ControlLoop {
+    private final TreeSet<NodeId> nodes = new TreeSet<>();
     private final TreeSet<ServiceId> services = new TreeSet<>();
     private final TreeSet<TaskId> tasks = new TreeSet<>();
     private final TreeSet<Slot> slots = new TreeSet<>();
 
+    @Override public void onStart(View view, Moment moment) {
+        view.nodes().stream().filter(Migration::hasOnlyCauses).map(Node::id).forEach(nodes::add);
+    }
+
     @Override public void onStart(Service service, View view, Moment moment) {
-        if (!converted(service).formerDigests().equals(service.formerDigests())) {
+        if (!converted(service, view).equals(service)) {
             services.add(service.id());
         }
     }
@@ -56,7 +66,7 @@ public final class Migration implements ControlLoop {
     @Override public void onEvent(StoreEvent event, View view) { }
 
     public boolean isDone() {
-        return services.isEmpty() && tasks.isEmpty() && slots.isEmpty();
+        return nodes.isEmpty() && services.isEmpty() && tasks.isEmpty() && slots.isEmpty();
     }
 
     @Override public long deadline() {
@@ -76,14 +86,31 @@ public final class Migration implements ControlLoop {
         }
         if (changes.isEmpty() && !services.isEmpty()) {
             view.service(services.removeFirst())
-                    .ifPresent(service -> changes.add(new Change.Update(converted(service))));
+                    .ifPresent(service -> changes.add(new Change.Update(converted(service, view))));
+        }
+        if (changes.isEmpty() && !nodes.isEmpty()) {
+            view.node(nodes.removeFirst()).filter(Migration::hasOnlyCauses)
+                    .ifPresent(node -> changes.add(new Change.Update(converted(node))));
         }
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
     }
 
+    /// Releases before 0.5.0 stored a node's problems as one line of text.
+    private static boolean hasOnlyCauses(Node node) {
+        return node.description().problems().isEmpty() && !node.description().causes().isEmpty();
+    }
+
+    private static Node converted(Node node) {
+        Node.Description old = node.description();
+        return node.withDescription(new Node.Description(old.hostname(), old.platform(),
+                old.resources(), old.engine(), old.tlsInfo(),
+                Problem.Kind.OTHER.ifAny(old.causes()), old.stopping(), old.dataPath()));
+    }
+
     /// Version 0.5.0 has stored one former image, with its name.
-    private static Service converted(Service service) {
-        return service.withFormerDigests(ImageReference.digestOrWhole(service.formerDigests()));
+    private static Service converted(Service service, View view) {
+        return StoredFailures.addedTo(service, view)
+                .withFormerDigests(ImageReference.digestOrWhole(service.formerDigests()));
     }
 
     private static Task converted(Task task) {

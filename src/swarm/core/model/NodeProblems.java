@@ -125,8 +125,7 @@ public final class NodeProblems {
             all.add(Problem.Kind.UNSTABLE.of(UNSTABLE));
         }
         all.addAll(Problem.Kind.ENGINE.ifAny(description.engine().error()));
-        all.addAll(description.problems().isEmpty()
-                ? Problem.Kind.OTHER.ifAny(description.causes()) : description.problems());
+        all.addAll(description.problems());
         return all;
     }
 }

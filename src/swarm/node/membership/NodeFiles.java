@@ -10,6 +10,7 @@ import swarm.ca.Certificate;
 import swarm.ca.Identity;
 import swarm.ca.MalformedException;
 import swarm.ca.SigningKey;
+import swarm.core.migration.OldFiles;
 import swarm.core.roles.JoinPlan;
 import swarm.core.roles.SavedEpoch;
 import swarm.io.disk.StateDir;
@@ -146,7 +147,7 @@ public final class NodeFiles {
     /// @throws IOException with a one-sentence message if the file is damaged
     private static <T> Optional<T> read(StateFiles files, String name, Parser<T> parser)
             throws IOException {
-        Optional<byte[]> bytes = files.read(name);
+        Optional<byte[]> bytes = files.read(name).map(stored -> OldFiles.converted(name, stored));
         try {
             return bytes.isEmpty() ? Optional.empty() : Optional.of(parser.of(bytes.get()));
         } catch (JsonException | MalformedException e) {

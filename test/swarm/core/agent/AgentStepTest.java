@@ -71,7 +71,7 @@ class AgentStepTest extends SteppedAgent {
                 new AgentInput.ProblemChanged(Problem.Kind.PORTS.of("no port 80")))).stream()
                 .map(sent ->
                         sent instanceof AgentMessage.UpdateDescription now
-                        ? now.description().causes() : "")
+                        ? Problem.causes(now.description().problems()) : "")
                         .toList();
         assertEquals(List.of("no port 80"), reported);
     }

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
 import swarm.core.agent.SavedTasks.SavedTask;
+import swarm.core.migration.OldFiles;
 import swarm.core.model.NetworkAttachment;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
-import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.json.JsonException;
 import swarm.json.JsonView;
@@ -21,8 +21,6 @@ import swarm.json.RecordCodec;
 
 /// The file has all fields of a task, and the files of earlier versions are read.
 class SavedTasksTest {
-    /// Version 0.7.0 refuses unknown fields, and writes only these.
-    private static final JsonView EARLIER = JsonView.node(3);
     private static final String LOGIN = "c2VjcmV0";
 
     private final Task task = onMacvlan(TestObjects.task("t1", "n1"));
@@ -51,20 +49,13 @@ class SavedTasksTest {
         TreeMap<String, String> labels = new TreeMap<>(task.labels());
         labels.put("swarm.whole",
                 RecordCodec.toJson(new Line(task, task.status()), JsonView.LOG).text());
-        return RecordCodec.toBytes(new Line(task.withLabels(labels), task.status()), EARLIER);
+        Task brief = task.withSpec(task.spec().withNetworks(List.of())).withLabels(labels);
+        return RecordCodec.toBytes(new Line(brief, task.status()), JsonView.LOG);
     }
 
     @Test void newerFieldsAreReadFromTheLabelOfAnEarlierVersion() throws JsonException {
-        assertEquals(task, SavedTasks.fromBytes(withFieldsInLabel()).tasks().getFirst().task());
-    }
-
-    @Test void changeByAnEarlierVersionCounts() throws JsonException {
-        Line line = RecordCodec.fromBytes(Line.class, withFieldsInLabel());
-        TaskStatus failed = line.status().withState(task.createdAt(), TaskState.FAILED, "");
-        SavedTask read = SavedTasks.fromBytes(RecordCodec.toBytes(new Line(line.task(), failed),
-                EARLIER)).tasks().getFirst();
-        assertEquals(failed, read.status());
-        assertEquals(task.labels(), read.task().labels());
+        byte[] converted = OldFiles.converted("agent.json", withFieldsInLabel());
+        assertEquals(task, SavedTasks.fromBytes(converted).tasks().getFirst().task());
     }
 
     @Test void loginIsNotAmongTheNewerFields() {
