@@ -1,9 +1,9 @@
 # shellcheck shell=sh disable=SC2154 # `here` and `sudo` are set by install.sh
 # The daemon that already runs on this host, and its settings; to be sourced by install.sh.
 #
-# A daemon does not save its settings, so they are read from its process (proc(5)). A setting is
-# named by its variable: SWARM_DATA_DIR also stands for --data-dir. The options of the command
-# `install` arrive as these variables.
+# A daemon saves its settings in the file `options` of its state directory. A setting is named by
+# its variable: SWARM_DATA_DIR also stands for --data-dir. The options of the command `install`
+# arrive as these variables.
 
 settings='SWARM_HOST SWARM_DATA_DIR SWARM_ENGINE SWARM_HOSTNAME SWARM_GROUP SWARM_API_ADDR
     SWARM_TLSCACERT SWARM_TLSCERT SWARM_TLSKEY SWARM_METRICS_ADDR DOCKER_HOST DOCKER_CONTEXT
@@ -54,8 +54,22 @@ refuse_misread_settings() {
     misread=$(sh "$here/settings.sh" check 2>&1) || fail "$misread"
 }
 
-# Prints a setting of the process $pid. Each option is first joined with its value.
+# Sets `saved` to the file with the settings of the process $pid, or to nothing. A daemon keeps the
+# lock beside that file open.
+find_saved_settings() {
+    saved=$(readlink "/proc/$pid/fd"/* | sed -n 's|/lock$|/options|p' | head -n 1)
+    grep -qsx "PID=$pid" "$saved" || saved=
+}
+
+# Prints a setting of the process $pid.
 daemon_setting() {
+    [ -n "$saved" ] || { unsaved_setting "$1"; return; }
+    or_default "$1" "$(last_value "$1" < "$saved")"
+}
+
+# Prints a setting of a daemon without that file (proc(5)). Each option is first joined with its value.
+# COMPAT(0.15.0): refuse such a daemon, as only 0.13.0 and one on a full disk save no settings
+unsaved_setting() {
     flag=$(echo "${1#SWARM_}" | tr 'A-Z_' 'a-z-')
     value=$(tr '\0' '\n' < "/proc/$pid/cmdline" \
         | sed "s/^-H\$/--host/; s/^-H=*/--host=/; /^--$flag\$/{N; s/\n/=/;}" | last_value "--$flag")
@@ -83,6 +97,7 @@ possible_daemons() {
 is_this_hosts_daemon() {
     # shellcheck disable=SC3013 # POSIX has -ef since 2024
     [ "$(stat -c %u "/proc/$pid")" = 0 ] && [ "/proc/$pid/root" -ef / ] || return
+    find_saved_settings
     [ "$(cat "$(daemon_setting SWARM_DATA_DIR)/lock")" = "$pid" ] || return
     for name in SWARM_HOST SWARM_DATA_DIR; do
         case $(daemon_setting $name) in

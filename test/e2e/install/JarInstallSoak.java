@@ -3,7 +3,11 @@ package e2e.install;
 import static e2e.install.InstallSlow.JDK;
 import static e2e.install.InstallSlow.runAfter;
 
+import e2e.upgrade.ReleasedJar;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.Test;
 import run.TestPaths;
 
@@ -64,6 +68,23 @@ class JarInstallSoak {
             kill -0 "${task%% *}"
             java -jar swarm.jar uninstall | grep -Fx 'swarm is not installed in /usr/local.'
             """);
+    }
+
+    /// That daemon saves no options.
+    @Test
+    void daemonOfTheLastReleaseKeepsItsSettings() throws IOException {
+        Path old = Path.of(ReleasedJar.of(ReleasedJar.LAST));
+        Path copy = InstallSlow.ROOT.resolve("build").resolve(old.getFileName());
+        Files.copy(old, copy, StandardCopyOption.REPLACE_EXISTING);
+        runAfter(HOST, """
+            java -jar '%s' --engine process --data-dir state init --advertise-addr 127.0.0.1
+            refused java -jar swarm.jar install
+            sed -n 's/^    //p' refusal > /etc/default/swarm
+            [ "$(xargs < /etc/default/swarm)" = 'SWARM_DATA_DIR=/root/state SWARM_ENGINE=process' ]
+            java -jar swarm.jar install
+            [ "$(main)" = "$(cat state/lock)" ]
+            grep -x "PID=$(main)" state/options
+            """.formatted(copy));
     }
 
     @Test

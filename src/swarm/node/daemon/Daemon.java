@@ -119,12 +119,12 @@ public final class Daemon {
         }
     }
 
-    /// A daemon must also start on a full disk. sd_notify(3) has the variable.
+    /// A daemon must also start on a full disk.
     private void save(SavedOptions options) {
         try {
-            options.save(System.getenv("NOTIFY_SOCKET") != null);
+            options.save(System.getenv());
         } catch (IOException full) {
-            log.warn("cannot save --engine and --hostname for the next start", full);
+            log.warn("cannot save the options for the next start", full);
         }
     }
 

@@ -2,15 +2,17 @@ package swarm.node.daemon;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
 import swarm.io.disk.StateDir;
 import swarm.node.membership.Origin;
 
-/// The options `--engine` and `--hostname`, which a member of a swarm keeps if its daemon starts
-/// without them. A copy of the state directory does not keep the original's name.
+/// Saves the daemon's options. The file `options` has all with which it was started, so that
+/// `install` can give them to the unit.
 ///
-/// A systemd unit repeats its options at each start. They are not saved, so that one ends when the
-/// operator removes it from the unit.
+/// A member of a swarm also keeps `--engine` and `--hostname` if its daemon starts without them. A
+/// copy of the state directory does not keep the original's name. A systemd unit repeats its
+/// options at each start. They are not kept, so that one ends when the operator removes it.
 final class SavedOptions {
     private final StateDir dir;
     private final Settings given;
@@ -37,10 +39,13 @@ final class SavedOptions {
         return given.hostname().or(() -> keptHostname);
     }
 
-    /// Saves the options for the next start.
-    void save(boolean inUnit) throws IOException {
+    /// Saves the options, and those in the daemon's `environment`. sd_notify(3) has the variable of
+    /// a unit.
+    void save(Map<String, String> environment) throws IOException {
+        boolean inUnit = environment.containsKey("NOTIFY_SOCKET");
         write(StateDir.ENGINE, inUnit ? keptEngine : given.engine().or(() -> keptEngine));
         write(StateDir.HOSTNAME, inUnit ? keptHostname : hostname());
+        write(StateDir.OPTIONS, Optional.of(given.lines(environment)));
     }
 
     private Optional<String> read(String file) throws IOException {

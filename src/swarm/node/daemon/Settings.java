@@ -4,20 +4,28 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import swarm.core.model.HostPort;
 import swarm.http.Endpoint;
 import swarm.io.engine.docker.DockerTls;
 
 /// The settings of a daemon. The command line has already checked the flags and filled in the
-/// paths. An empty address means that the node keeps its current one.
+/// paths. An empty address means that the node keeps its current one. `flags` has all values as
+/// they were given.
 record Settings(Path dataDir, Path socket, Optional<String> engine, Optional<String> hostname,
         Optional<String> group, String advertise, String listen, Optional<Api> api,
-        Optional<InetSocketAddress> metrics) {
+        Optional<InetSocketAddress> metrics, Map<String, String> flags) {
     private static final List<String> API_FLAGS =
             List.of("--api-addr", "--tlscacert", "--tlscert", "--tlskey");
+    /// The variables that configure the daemon, and have no flag.
+    private static final List<String> VARIABLES = List.of("DOCKER_HOST", "DOCKER_CONTEXT",
+            "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH", "JDK_JAVA_OPTIONS");
+    /// The variables whose values are paths.
+    private static final Pattern PATHS = Pattern.compile("SWARM_DATA_DIR|SWARM_TLS.*|.*_PATH");
 
     /// Where the API is served over TLS, and with which files.
     record Api(InetSocketAddress address, DockerTls files) { }
@@ -42,7 +50,7 @@ record Settings(Path dataDir, Path socket, Optional<String> engine, Optional<Str
                 Optional.ofNullable(given.get("--group")),
                 given.getOrDefault("--advertise-addr", ""),
                 given.getOrDefault("--listen-addr", ""), api(given),
-                address(given, "--metrics-addr"));
+                address(given, "--metrics-addr"), given);
     }
 
     private static Optional<Api> api(Map<String, String> given) throws IOException {
@@ -69,6 +77,25 @@ record Settings(Path dataDir, Path socket, Optional<String> engine, Optional<Str
                     + "\", expected ADDRESS:PORT with an address of this machine, or 0.0.0.0");
         }
         return address;
+    }
+
+    /// Returns this process's id and its options as lines `NAME=value`, each with its variable.
+    String lines(Map<String, String> environment) {
+        Map<String, String> all = new TreeMap<>(environment);
+        all.keySet().retainAll(VARIABLES);
+        flags.forEach((flag, value) -> all.put(variable(flag), value));
+        all.values().removeIf(String::isEmpty);
+        StringBuilder lines = new StringBuilder("PID=" + ProcessHandle.current().pid());
+        all.forEach((name, value) -> {
+            boolean isRelative = PATHS.matcher(name).matches() && !value.startsWith("/");
+            String whole = isRelative ? System.getProperty("user.dir") + "/" + value : value;
+            lines.append('\n').append(name).append('=').append(whole.replace('\n', ' '));
+        });
+        return lines.toString();
+    }
+
+    private static String variable(String flag) {
+        return "SWARM_" + flag.substring("--".length()).replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     /// Returns the endpoint as a user writes it.

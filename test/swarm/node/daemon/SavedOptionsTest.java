@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,13 +50,23 @@ class SavedOptionsTest {
         assertEquals("process host", start(false));
     }
 
+    @Test void oneFileHasAllOptionsWithAbsolutePaths() throws IOException {
+        try (StateDir dir = StateDir.open(state)) {
+            Settings given = Settings.of(List.of("--host", "unix:///s", "--data-dir", "d"));
+            new SavedOptions(dir, given).save(Map.of("DOCKER_HOST", "tcp://e:1", "HOME", "/root"));
+        }
+        assertEquals(List.of("PID=" + ProcessHandle.current().pid(), "DOCKER_HOST=tcp://e:1",
+                "SWARM_DATA_DIR=" + Path.of("d").toAbsolutePath(), "SWARM_HOST=unix:///s"),
+                Files.readAllLines(state.resolve(StateDir.OPTIONS)));
+    }
+
     /// Returns the engine and the name.
     private String start(boolean inUnit, String... flags) throws IOException {
         List<String> words = new ArrayList<>(List.of(flags));
         words.addAll(List.of("--host", "unix:///unused", "--data-dir", state.toString()));
         try (StateDir dir = StateDir.open(state)) {
             SavedOptions options = new SavedOptions(dir, Settings.of(words));
-            options.save(inUnit);
+            options.save(inUnit ? Map.of("NOTIFY_SOCKET", "/unused") : Map.of());
             return options.engine() + " " + options.hostname().orElse("host");
         }
     }
