@@ -3,7 +3,7 @@ package swarm.http;
 import java.io.IOException;
 
 /// A message that is refused, with the status of the response. Handlers may throw it too.
-public final class HttpException extends IOException {
+public class HttpException extends IOException {
     private static final long serialVersionUID = 1;
 
     private final int status;

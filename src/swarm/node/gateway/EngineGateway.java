@@ -142,16 +142,20 @@ public final class EngineGateway implements AutoCloseable {
         return info.get();
     }
 
-    /// Returns the answer in place of the engine's if the whole engine hangs. Requests about the
-    /// swarm that can do without an engine that is gone ask this first.
-    Optional<ApiResponse> refusalIfHung() {
-        return api.filter(DockerApi::hangs).map(docker -> ApiResponse.error(503,
-                "the engine at " + docker.endpoint().text() + " does not answer; restart it"));
+    /// Returns the Docker engine for queries; empty on a node without one.
+    ///
+    /// @throws HungEngineException if the whole engine hangs
+    Optional<DockerEngine> answering() throws HungEngineException {
+        if (api.isPresent() && api.get().hangs()) {
+            throw new HungEngineException(api.get().endpoint());
+        }
+        return docker();
     }
 
-    /// Returns the engine's answer to a request that a client sent to this daemon.
+    /// Returns the engine's answer to a request that a client sent to this daemon. A query is
+    /// refused while the whole engine hangs.
     ApiResponse ask(Request request, byte[] body) throws IOException {
-        if (api.isEmpty()) {
+        if ((request.method().equals("GET") ? answering() : docker()).isEmpty()) {
             return ApiResponse.error(501, unavailable(request));
         }
         Headers json = Headers.of("Content-Type", "application/json");

@@ -71,14 +71,17 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
     /// A stack's deployment lists its own networks, and does not need an engine that hangs.
     private ApiResponse list(NetworkList asked, ApiResponse ofSwarm, ApiRequest request,
             Request original) throws IOException {
-        boolean ofStack = request.value("filters").contains(Table.STACK_LABEL);
-        if (ofStack && ofSwarm.status() == 200 && engine.refusalIfHung().isPresent()) {
-            return ofSwarm;
+        try {
+            boolean isSwarms = ofSwarm.status() == 200 || ofSwarm.status() == 400;
+            return EngineNetworks.list(isSwarms ? ofSwarm : EngineNetworks.joined(asked,
+                    engineList(asked.ofBridges()), lifecycle.member().isPresent()),
+                    engine.ask(original, new byte[0]));
+        } catch (HungEngineException hung) {
+            if (ofSwarm.status() == 200 && request.value("filters").contains(Table.STACK_LABEL)) {
+                return ofSwarm;
+            }
+            throw hung;
         }
-        return EngineNetworks.list(ofSwarm.status() == 200 || ofSwarm.status() == 400 ? ofSwarm
-                : EngineNetworks.joined(asked, engineList(asked.ofBridges()),
-                        lifecycle.member().isPresent()),
-                engine.ask(original, new byte[0]));
     }
 
     private ApiResponse engineList(Json.Obj filters) throws IOException {
@@ -105,13 +108,16 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
             Route.Swarm route, Request original) throws IOException {
         String name = request.path().substring(request.path().lastIndexOf('/') + 1);
         boolean forService = request.value("scope").equals("swarm");
-        if (engine.refusalIfHung().isPresent()) {
+        ApiResponse ofEngine;
+        try {
+            ofEngine = ofEngine(name, original);
+        } catch (HungEngineException hung) {
             ApiResponse alone = swarm(manager, request, route);
-            if (alone.status() != 404) {
-                return alone;
+            if (alone.status() == 404) {
+                throw hung;
             }
+            return alone;
         }
-        ApiResponse ofEngine = ofEngine(name, original);
         boolean own = !forService && EngineNetworks.isOwn(name, ofEngine);
         ApiResponse ofSwarm = own ? Messages.notFound("network", name)
                 : swarm(manager, request, route);
@@ -177,8 +183,16 @@ record NetworkGateway(Lifecycle lifecycle, EngineGateway engine) {
                     : ApiResponse.error(500, Messages.NOT_A_MANAGER);
         }
         String name = Json.parseOrNull(request.body()).asObj().str("Name");
-        boolean isTaken =
-                !name.isEmpty() && engine.refusalIfHung().isEmpty() && engine.hasOwnNetwork(name);
-        return isTaken ? Messages.networkExists(name) : manager.get().answer(request, route);
+        return isEngines(name) ? Messages.networkExists(name)
+                : manager.get().answer(request, route);
+    }
+
+    /// Whether the engine is known to have a network of its own by this name.
+    private boolean isEngines(String name) throws IOException {
+        try {
+            return !name.isEmpty() && engine.hasOwnNetwork(name);
+        } catch (HungEngineException hung) {
+            return false;
+        }
     }
 }
