@@ -62,32 +62,55 @@ final class ContainerJson {
     /// The log driver and its options.
     record LogConfig(String type, SortedMap<String, String> config) { }
 
+    /// The parts of a create request that depend on this node.
+    ///
+    /// @param image         the engine's name for the task's image
+    /// @param files         the directory with the container's secrets and configs
+    /// @param labelled      whether these need a label of SELinux for this container. The engine
+    ///                      adds it only to mounts in the short form
+    /// @param hostAddresses the addresses at which ports of mode host are bound
+    /// @param endpoints     the container's settings by the names of its first networks
+    /// @param access        the container's mounts and groups, with those for the daemon's socket
+    record Local(String image, Path files, boolean labelled, List<String> hostAddresses,
+            Json.Obj endpoints, SharedSocket.Access access) { }
+
     private ContainerJson() { }
 
-    /// Returns the body of POST /containers/create for a container whose secrets and configs are in
-    /// `files`. With SELinux these files need a label for this container. The engine adds it only
-    /// to mounts in the short form. Ports of mode host are bound at each of `hostAddresses`.
-    static Json.Obj create(EngineCall.ContainerRequest request, Path files, boolean labelled,
-            List<String> hostAddresses) {
+    /// Returns the whole body of POST /containers/create.
+    static Json.Obj create(EngineCall.ContainerRequest request, Local local) {
         ContainerSpec spec = request.spec();
         TreeMap<String, Exposed> exposed = new TreeMap<>();
+        request.hostPorts().forEach(port -> exposed.put(port.targetKey(), new Exposed()));
+        Json.Obj body = RecordCodec.toJson(new Body(local.image(), request.labels(), spec.env(),
+                spec.tty(), spec.openStdin(), spec.hostname(), spec.user(), spec.dir(),
+                spec.stopSignal(), seconds(spec.graceNs()), spec.command(), spec.args(),
+                spec.healthcheck(), exposed, hostConfig(request, local)), JsonView.API).asObj();
+        return local.endpoints().isEmpty() ? body : body.with("NetworkingConfig",
+                Json.obj().with("EndpointsConfig", local.endpoints()));
+    }
+
+    private static SortedMap<String, List<Binding>> bindings(EngineCall.ContainerRequest request,
+            List<String> hostAddresses) {
         TreeMap<String, List<Binding>> bindings = new TreeMap<>();
         for (PortConfig port : request.hostPorts()) {
-            String key = port.targetKey();
-            exposed.put(key, new Exposed());
             for (String address : port.onHost() ? hostAddresses : List.of(request.address())) {
-                bindings.computeIfAbsent(key, _ -> new ArrayList<>()).add(binding(address, port));
+                bindings.computeIfAbsent(port.targetKey(), _ -> new ArrayList<>())
+                        .add(binding(address, port));
             }
         }
-        List<Mount> mounts = new ArrayList<>(spec.mounts());
+        return bindings;
+    }
+
+    private static HostConfig hostConfig(EngineCall.ContainerRequest request, Local local) {
+        ContainerSpec spec = request.spec();
+        List<Mount> mounts = new ArrayList<>(local.access().mounts());
         List<String> binds = new ArrayList<>();
         for (EngineCall.ContainerFile file : request.files()) {
-            String source = TmpfsFiles.at(files, file).toString();
-            if (labelled) {
+            String source = TmpfsFiles.at(local.files(), file).toString();
+            if (local.labelled()) {
                 binds.add(source + ":" + file.path() + ":ro,Z");
             } else {
-                mounts.add(new Mount(Optional.of(Mount.Type.BIND), source, file.path(), true, "",
-                        Optional.empty(), Optional.empty(), Optional.empty()));
+                mounts.add(Mount.readOnlyBind(source, file.path()));
             }
         }
         ContainerSpec.DnsConfig dns = spec.dnsConfig().orElse(
@@ -97,23 +120,20 @@ final class ContainerJson {
                 .orElse(new ResourceRequirements.Limit(0, 0, 0));
         long swap = request.resources().flatMap(ResourceRequirements::swapBytes)
                 .map(bytes -> bytes < 0 ? bytes : limit.memoryBytes() + bytes).orElse(0L);
-        HostConfig host = new HostConfig(request.network(), spec.readOnly(), mounts,
-                binds, spec.ulimits(),
+        String network = local.endpoints().members().keySet().stream().findFirst()
+                .orElse(request.network());
+        return new HostConfig(network, spec.readOnly(), mounts, binds, spec.ulimits(),
                 spec.isolation().equals("default") ? "" : spec.isolation(), spec.capabilityAdd(),
-                spec.capabilityDrop(),
-                spec.privileges().map(SecurityOptions::of).orElse(List.of()), spec.groups(),
+                spec.capabilityDrop(), spec.privileges().map(SecurityOptions::of).orElse(List.of()),
+                local.access().groups(),
                 spec.hosts().stream().map(ContainerJson::extra).toList(), spec.sysctls(),
-                dns.nameservers(), dns.search(), dns.options(), spec.init(), bindings,
-                limit.nanoCpus(), limit.memoryBytes(), swap,
-                request.resources().flatMap(ResourceRequirements::memorySwappiness),
+                dns.nameservers(), dns.search(), dns.options(), spec.init(),
+                bindings(request, local.hostAddresses()), limit.nanoCpus(), limit.memoryBytes(),
+                swap, request.resources().flatMap(ResourceRequirements::memorySwappiness),
                 Math.max(0, limit.pids()),
                 request.logDriver().map(to -> new LogConfig(to.name(), to.options())),
                 request.host().deviceFiles(), request.host().privileged(),
                 request.host().shmBytes(), spec.oomScoreAdj(), CdiDevices.requests(request.host()));
-        return RecordCodec.toJson(new Body(spec.image(), request.labels(), spec.env(), spec.tty(),
-                spec.openStdin(), spec.hostname(), spec.user(), spec.dir(), spec.stopSignal(),
-                seconds(spec.graceNs()), spec.command(), spec.args(), spec.healthcheck(), exposed,
-                host), JsonView.API).asObj();
     }
 
     /// Converts a grace period to the engine's whole seconds.

@@ -236,16 +236,14 @@ public final class DockerNetworks implements AutoCloseable {
                         Json.obj(network.spec().labels()).with(Network.LABEL, network.id()));
     }
 
-    /// The body of a container's create with its networks.
-    Json.Obj attached(Json.Obj body, EngineCall.ContainerRequest request) throws IOException {
+    /// Returns a container's settings by the names of the networks that its create can name.
+    Json.Obj firstEndpoints(EngineCall.ContainerRequest request) throws IOException {
         if (request.networks().isEmpty()) {
-            return body;
+            return Json.obj();
         }
         Json.Obj endpoints = endpoints(request);
         String first = endpoints.members().keySet().iterator().next();
-        return body.with("HostConfig", body.obj("HostConfig").with("NetworkMode", first))
-                .with("NetworkingConfig", Json.obj().with("EndpointsConfig",
-                        atOnce() ? endpoints : Json.obj().with(first, endpoints.obj(first))));
+        return atOnce() ? endpoints : Json.obj().with(first, endpoints.obj(first));
     }
 
     /// Connects a new container to the networks that its create could not name. One that cannot be

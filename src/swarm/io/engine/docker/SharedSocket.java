@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Mount;
 import swarm.io.disk.Directories;
-import swarm.json.Json;
 import swarm.runtime.BlockingCalls;
 import swarm.runtime.Subprocess;
 
@@ -38,6 +37,9 @@ public final class SharedSocket {
     /// The places at which a container has the engine's socket: `mounted` by itself, or in mounted
     /// directories.
     record Places(List<String> mounted, List<String> inDirectories) { }
+
+    /// All mounts of a container, and its further groups.
+    record Access(List<Mount> mounts, List<String> groups) { }
 
     private final Path socket;
     /// The path of the engine's socket.
@@ -150,30 +152,30 @@ public final class SharedSocket {
                 .replaceFirst("/$", "");
     }
 
-    /// Returns the body of the container's create with the daemon's socket in place of the
+    /// Returns a container's mounts and groups with the daemon's socket in place of the
     /// engine's. A place without a link gets the socket itself, which [SocketMounts]
     /// renews. All these mounts are read-only: a task can connect, but not change who may.
-    Json.Obj mounted(Json.Obj body, ContainerSpec spec, Places found) throws IOException {
+    Access grant(ContainerSpec spec, Places found) throws IOException {
         List<String> wanted = found.mounted();
         List<String> places = Stream.concat(wanted.stream(), found.inDirectories().stream()
                 .filter(place -> wanted.stream().map(SharedSocket::inImage)
                         .noneMatch(inImage(place)::equals))).toList();
         if (places.isEmpty()) {
-            return body;
+            return new Access(spec.mounts(), spec.groups());
         }
         List<String> links = links(spec, found);
-        List<Json> mounts = new ArrayList<>(body.obj("HostConfig").arr("Mounts"));
-        mounts.removeIf(mount -> wanted.contains(mount.asObj().str("Target")));
+        List<Mount> mounts = new ArrayList<>(spec.mounts());
+        mounts.removeIf(mount -> wanted.contains(mount.target()));
         places.stream().filter(place -> !links.contains(place))
-                .forEach(place -> mounts.add(readOnly(socket, place)));
+                .forEach(place -> mounts.add(Mount.readOnlyBind(socket.toString(), place)));
         if (!links.isEmpty()) {
             Files.createDirectories(directory(socket));
             Directories.requireTrusted(directory(socket));
             link(socket);
-            mounts.add(readOnly(directory(socket), directory(socket).toString()));
+            String shared = directory(socket).toString();
+            mounts.add(Mount.readOnlyBind(shared, shared));
         }
-        return body.with("HostConfig", body.obj("HostConfig").with("Mounts", new Json.Arr(mounts))
-                .with("GroupAdd", Json.arr(groups(spec))));
+        return new Access(mounts, groups(spec));
     }
 
     /// Returns the container's further groups. It gets the group of the daemon's socket if only
@@ -195,11 +197,6 @@ public final class SharedSocket {
     private int gid() {
         boolean rootless = SocketAccess.of(Path.of(engine)).map(SocketAccess::uid).orElse(0) != 0;
         return rootless ? 0 : SocketAccess.of(socket).map(SocketAccess::gid).orElse(0);
-    }
-
-    private static Json readOnly(Path source, String target) {
-        return Json.obj().with("Type", "bind").with("Source", source.toString())
-                .with("Target", target).with("ReadOnly", true);
     }
 
     /// Returns an archive with the symbolic link at a place in the container. The link has the

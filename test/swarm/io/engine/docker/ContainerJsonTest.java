@@ -195,7 +195,9 @@ class ContainerJsonTest {
     }
 
     private static Json.Obj created(EngineCall.ContainerRequest request, boolean labelled) {
-        return ContainerJson.create(request, Path.of("/f"), labelled, List.of(""));
+        return ContainerJson.create(request, new ContainerJson.Local(request.spec().image(),
+                Path.of("/f"), labelled, List.of(""), Json.obj(),
+                new SharedSocket.Access(request.spec().mounts(), request.spec().groups())));
     }
 
     private static PortConfig port(String protocol, long target, long published) {
