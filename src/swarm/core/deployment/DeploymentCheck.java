@@ -139,15 +139,12 @@ public final class DeploymentCheck {
         return service.isRolledBackAutomatically();
     }
 
-    /// Returns the task that has paused the update, or led to its rollback. A status that was
-    /// stored before 0.10.0 lacks that task, which is then taken from the history.
+    /// Returns the task that has paused the update, or led to its rollback.
     private Optional<TaskError> failureOfUpdate() {
         return service.updateStatus().flatMap(UpdateStatus::failure)
                 .map(failure -> new TaskError(failure.slot(),
                         failure.node().map(NodeId::text).orElse(""), TaskState.SHUTDOWN,
-                        TaskError.Status.of(failure.status())))
-                .or(() -> latestFailure(service.updatePaused() ? ObservedTask::upToDate
-                        : task -> !task.upToDate()));
+                        TaskError.Status.of(failure.status())));
     }
 
     // The slots
@@ -251,12 +248,9 @@ public final class DeploymentCheck {
     private Optional<TaskError> lastFailure() {
         Instant began = service.updateStatus().filter(_ -> service.isUpdating())
                 .flatMap(UpdateStatus::startedAt).orElse(service.updatedAt());
-        return latestFailure(task -> task.upToDate() && (task.reportedAt().isAfter(began)
-                || task.wanted() && !task.state().terminal()));
-    }
-
-    private Optional<TaskError> latestFailure(Predicate<ObservedTask> condition) {
-        return tasks.stream().filter(this::hasFailed).filter(condition)
+        return tasks.stream().filter(this::hasFailed).filter(ObservedTask::upToDate)
+                .filter(task -> task.reportedAt().isAfter(began)
+                        || task.wanted() && !task.state().terminal())
                 .max(Comparator.comparing(ObservedTask::reportedAt)).map(ObservedTask::shown);
     }
 
