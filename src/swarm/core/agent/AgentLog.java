@@ -1,7 +1,11 @@
 package swarm.core.agent;
 
 import java.util.Optional;
+import swarm.core.model.Ids;
 import swarm.core.model.LoggedTask;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 import swarm.runtime.LogLine;
 
 /// Turns an agent's events into lines of the daemon's log. Few are warnings, because the leader
@@ -11,6 +15,10 @@ public final class AgentLog {
     private static final int MOVES_MAX = 20;
     /// The same for events that each retry repeats.
     private static final int REPEATS_MAX = 3;
+
+    /// The line for a task's new status. Fields that are empty or 0 are left out.
+    record TaskChanged(String slot, TaskId task, TaskState state, String container, long exitCode,
+            String error) { }
 
     /// False while a new node waits for its first session: it has no managers to lose.
     private boolean hadManagers;
@@ -47,10 +55,13 @@ public final class AgentLog {
 
     /// Failures have a series of their own, so that a large deployment does not hide them.
     private static LogLine lineOf(AgentEvent.TaskMoved moved) {
-        LogLine line = LogLine.info(new AgentEvent.TaskMoved(moved.slot(), moved.task(),
-                LoggedTask.status(moved.status())));
+        TaskStatus status = LoggedTask.status(moved.status());
+        String container = status.containerStatus().map(TaskStatus.ContainerStatus::containerId)
+                .map(Ids::shortId).orElse("");
+        LogLine line = LogLine.info(new TaskChanged(moved.slot(), moved.task(), status.state(),
+                container, LoggedTask.exitCode(status), status.err()));
         String service = LoggedTask.service(moved.slot());
         return moved.status().state().failure() ? line.limited("ended " + service, REPEATS_MAX)
-                : line.limited("moved " + service, MOVES_MAX);
+                : line.limited("changed " + service, MOVES_MAX);
     }
 }

@@ -46,8 +46,8 @@ final class AgentLogTest {
         TaskStatus status = TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "started")
                 .withProblem(Problem.Kind.UNHEALTHY.of("its check printed: hunter2"));
         String line = line(status);
-        assertTrue(line.matches("TaskMoved Slot=\"shop.1\" Task=\"t\" Status=.*unhealthy.*"), line);
-        assertFalse(line.contains("hunter2"), line);
+        assertEquals("TaskChanged Slot=\"shop.1\" Task=\"t\" State=\"failed\" "
+                + "Error=\"unhealthy; see `swarm service ps --no-trunc`\"", line);
     }
 
     @Test void newNodeHasNoManagersToLose() {
