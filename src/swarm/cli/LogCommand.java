@@ -4,8 +4,6 @@ import static swarm.cli.command.Flag.flag;
 import static swarm.cli.command.ValueType.STRING;
 import static swarm.cli.command.ValueType.SWITCH;
 
-import java.io.BufferedInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,9 +11,9 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,13 +23,15 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.Text;
 import swarm.cli.command.ValueParser;
+import swarm.cli.status.SwarmState;
 import swarm.core.model.Ids;
 import swarm.http.Headers;
 import swarm.http.Request;
 import swarm.io.engine.LogFrame;
 import swarm.json.Json;
 
-/// `service logs`: prints the output of a service's tasks, each line after the name of its task.
+/// `service logs`: prints the output of services and tasks, each line after its task's name.
+/// Several are printed one after the other, or followed together.
 ///
 /// The daemon sends a [LogFrame] for each line. The requested details identify the task. They come
 /// before the message, and after the time if there is one: `a=1,b=2 message`. The output of tasks
@@ -45,9 +45,9 @@ final class LogCommand {
             flag("no-trunc", SWITCH, "Show ids in full"),
             flag("raw", SWITCH, "Show the lines as they were written"),
             flag("since", STRING, "Show what was written after this time, or in the last \"10m\""),
+            flag("stack", STRING, "Show all services of this stack"),
             flag('n', "tail", STRING, "Show so many lines from the end (default \"all\")"),
             flag('t', "timestamps", SWITCH, "Show when each line was written"));
-    private static final int CHUNK_BYTES = 32 << 10;
     private static final String OURS = "com.docker.swarm.";
 
     private final CommandContext context;
@@ -63,58 +63,83 @@ final class LogCommand {
     }
 
     static void run(CommandContext context) throws CommandException {
-        LogCommand logCommand = new LogCommand(context);
-        String since = context.args.text("since");
-        String name = Request.escaped(context.args.first()) + "/logs?"
-                + (context.args.isSet("raw") && !context.args.isSet("details") ? "" : "details=1&")
-                + (context.args.isSet("follow") ? "follow=1&" : "")
-                + (since.isEmpty() ? "" : "since=" + logCommand.seconds(since) + "&")
-                + "stderr=1&stdout=1&tail=" + Request.escaped(context.args.text("tail", "all"))
-                + (context.args.isSet("timestamps") ? "&timestamps=1" : "");
-        try (InputStream lines = logCommand.open(name)) {
-            logCommand.copy(new BufferedInputStream(lines));
-        } catch (IOException broken) {
-            throw CommandException.of("connection to the daemon lost: "
-                    + Objects.toString(broken.getMessage(), "the output ends within a line"));
+        if (context.args.positional.isEmpty() && !context.args.has("stack")) {
+            throw CommandException.of("swarm: 'swarm service logs' requires a service, a task or "
+                    + "--stack");
+        }
+        NamedServices.check(context.args);
+        LogCommand command = new LogCommand(context);
+        String query = command.query();
+        List<String> named = !context.args.has("stack") ? context.args.positional
+                : NamedServices.ofStack(context, "show the logs of").stream().map(SwarmState::name)
+                        .sorted().toList();
+        List<String> names = List.copyOf(new LinkedHashSet<>(named));
+        if (names.size() > 1 && context.args.isSet("follow")) {
+            command.followAll(names, query);
+        } else {
+            CommandException.unless(CommandContext.each(names,
+                    name -> LogReader.copy(command.open(name, query), command::print)));
+        }
+    }
+
+    private String query() throws CommandException {
+        String since = args.text("since");
+        return "/logs?" + (args.isSet("raw") && !args.isSet("details") ? "" : "details=1&")
+                + (args.isSet("follow") ? "follow=1&" : "")
+                + (since.isEmpty() ? "" : "since=" + seconds(since) + "&")
+                + "stderr=1&stdout=1&tail=" + Request.escaped(args.text("tail", "all"))
+                + (args.isSet("timestamps") ? "&timestamps=1" : "");
+    }
+
+    private void followAll(List<String> named, String query) throws CommandException {
+        try (LogStreams streams = new LogStreams()) {
+            for (String name : named) {
+                streams.add(open(name, query));
+            }
+            streams.copyAll(this::print);
         }
     }
 
     /// Opens the log of a service, or of a task if there is no such service.
-    private InputStream open(String name) throws CommandException {
+    private InputStream open(String name, String query) throws CommandException {
+        if (name.contains(".")) {
+            return open("/tasks/", taskInSlot(name), query);
+        }
         try {
-            return context.ask("GET", "/services/" + name, Json.NULL, Headers.NONE).body();
+            return open("/services/", name, query);
         } catch (CommandException refused) {
             if (refused.answered != 404) {
                 throw refused;
             }
-            return context.ask("GET", "/tasks/" + name, Json.NULL, Headers.NONE).body();
+            return open("/tasks/", name, query);
         }
     }
 
-    private void copy(BufferedInputStream lines) throws IOException, CommandException {
-        while (atFrame(lines)) {
-            LogFrame frame = LogFrame.read(lines).orElseThrow();
-            if (frame.stream() == LogFrame.SYSTEM_ERROR) {
-                throw CommandException.of("error from daemon in stream: "
-                        + new String(frame.line(), StandardCharsets.UTF_8).stripTrailing());
-            }
-            context.environment.write(frame.stream() == LogFrame.STDERR,
-                    args.isSet("raw") ? frame.line() : titled(frame.line()));
-        }
-        byte[] rest = new byte[CHUNK_BYTES];
-        for (int count = lines.read(rest); count > 0; count = lines.read(rest)) {
-            context.environment.write(false, Arrays.copyOf(rest, count));
-        }
+    private InputStream open(String path, String name, String query) throws CommandException {
+        return context.ask("GET", path + Request.escaped(name) + query, Json.NULL, Headers.NONE)
+                .body();
     }
 
-    /// Whether a frame follows. Waits for no more bytes than it takes to tell.
-    private static boolean atFrame(BufferedInputStream lines) throws IOException {
-        lines.mark(Integer.BYTES);
-        int stream = lines.read();
-        boolean framed = stream >= LogFrame.STDOUT && stream <= LogFrame.SYSTEM_ERROR
-                && lines.read() == 0 && lines.read() == 0 && lines.read() == 0;
-        lines.reset();
-        return framed;
+    /// Returns the id of the task `web.1` or `web.1.ID`. A task that a hint has named leaves the
+    /// history within a minute if its slot fails again and again. A later failure stands for it.
+    private String taskInSlot(String name) throws CommandException {
+        ServiceTasks tasks = ServiceTasks.of(context, name);
+        boolean hasId = !ServiceTasks.part(name, 2).isEmpty();
+        Optional<Json.Obj> task = hasId ? tasks.withId() : tasks.current();
+        if (hasId && task.isEmpty()) {
+            task = tasks.last("failed");
+            task.ifPresent(later -> context.environment.printError("The history no longer has "
+                    + name + "; this is the slot's latest task that has failed.\n"));
+        }
+        return task.orElseThrow(() -> CommandException.of("cannot show the log of " + name
+                + ": no such task has run, or the history no longer has it; see `swarm service ps "
+                + ServiceTasks.part(name, 0) + "`")).str("ID");
+    }
+
+    private void print(LogFrame frame) throws CommandException {
+        boolean isPlain = args.isSet("raw") || frame.stream() == LogReader.TERMINAL;
+        context.environment.write(frame.stream() == LogFrame.STDERR,
+                isPlain ? frame.line() : titled(frame.line()));
     }
 
     /// The message keeps its bytes, whatever their encoding: Latin-1 has a character for each.

@@ -123,8 +123,7 @@ final class TaskCommands {
     /// Returns `service.slot`, or `service.node` for tasks of a global service.
     static String name(Json.Obj task, TreeMap<String, String> names) {
         String service = task.str("ServiceID");
-        return names.getOrDefault(service, service) + "."
-                + (task.num("Slot") > 0 ? Long.toString(task.num("Slot")) : task.str("NodeID"));
+        return names.getOrDefault(service, service) + "." + ServiceTasks.slot(task);
     }
 
     /// Returns the image without its digest, unless it has no tag.

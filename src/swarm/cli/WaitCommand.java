@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import swarm.cli.command.Args;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
@@ -27,7 +26,6 @@ final class WaitCommand {
     static final List<Flag> FLAGS = List.of(
             flag("stack", STRING, "Wait for all services of this stack"),
             flag("timeout", DURATION, "Give up after this time; 0s: never"));
-    private static final String STACK_LABEL = "com.docker.stack.namespace";
     /// A pause is as long as the poll, within these limits, so a large stack keeps no leader busy.
     private static final long POLL_MS = 200;
     private static final long POLL_MAX_MS = 1_000;
@@ -56,13 +54,7 @@ final class WaitCommand {
     }
 
     void run() throws CommandException {
-        Args args = context.args;
-        if (args.has("stack") != args.positional.isEmpty()) {
-            throw args.command.usageError("name either services or, with --stack, a stack");
-        }
-        if (args.has("stack") && args.text("stack").isEmpty()) {
-            throw args.command.usageError("the name of the stack is empty");
-        }
+        NamedServices.check(context.args);
         while (true) {
             long pollStartMs = nowMs();
             List<ServiceReading> readings = poll();
@@ -82,7 +74,8 @@ final class WaitCommand {
         List<ServiceReading> readings = new ArrayList<>();
         try {
             if (ids.isEmpty()) {
-                ids.putAll(context.args.has("stack") ? ofStack() : named());
+                ids.putAll(!context.args.has("stack") ? named()
+                        : idsOf(NamedServices.ofStack(context, "wait for")));
             }
             for (String id : ids.values()) {
                 readings.add(ServiceReading.of(context, id));
@@ -125,17 +118,6 @@ final class WaitCommand {
         List<Json.Obj> services = new ArrayList<>();
         for (String name : context.args.positional) {
             services.add(context.get("/services/", name));
-        }
-        return idsOf(services);
-    }
-
-    private TreeMap<String, String> ofStack() throws CommandException {
-        String stack = context.args.text("stack");
-        List<Json.Obj> services = context.list("/services?"
-                + CommandContext.filters(List.of("label=" + STACK_LABEL + "=" + stack)));
-        if (services.isEmpty()) {
-            throw CommandException.of("cannot wait for stack " + stack + ": it has no services; "
-                    + "`swarm stack ls` lists the stacks");
         }
         return idsOf(services);
     }

@@ -91,6 +91,29 @@ class ExecSlow {
         assertTrue(manager.docker("exec", "web.2", "true").err().contains("No such container"));
     }
 
+    @Test void swarmsCommandsTakeTheNameOfTheService() throws IOException {
+        Lab manager = cluster.node(1);
+        assertTrue(manager.swarm("top", "web").ok().out().contains("sleep 1000003"));
+        assertTrue(manager.swarm("stats", "--no-stream").ok().out().contains("\nweb.1."));
+    }
+
+    @Test void oneOffCommandGivesItsBytesAndItsStatusAndLeavesNothing() throws IOException {
+        Lab manager = cluster.node(1);
+        CommandResult ran = manager.swarm("service", "run", "-e", "V=1", "web", "sh", "-c",
+                "echo $V; echo late >&2; sleep 1; seq 30000 | tail -c 100000; printf end; exit 3");
+        assertEquals("3 late\n", ran.status() + " " + ran.err());
+        assertEquals(100_005, ran.out().length());
+        assertTrue(ran.out().startsWith("1\n") && ran.out().endsWith("30000\nend"));
+        // The reader leaves, which interrupts the command.
+        assertEquals("ff", manager.shell("SWARM_HOST=" + manager.host() + " " + Lab.java()
+                + " -jar " + TestPaths.jar() + " service run web sh -c 'trap exit TERM; while "
+                + "printf \"\\377\\n\"; do sleep 0.1; done' | head -c 1 | od -An -tx1")
+                .ok().text());
+        assertEquals("web", manager.swarm("service", "ls", "--format", "{{.Name}}").ok().text());
+        Lab.await("only the service's container is left", () -> cluster.engine(WORKER)
+                .docker("ps", "--all", "--quiet", "--filter", "name=-run-").ok().text().isEmpty());
+    }
+
     @Test void clientThatLeavesEndsItsStreamOnEveryNode() throws IOException {
         Process client = new ProcessBuilder("docker", "-H", cluster.node(1).host(), "logs", "-f",
                 "web.1").start();

@@ -28,7 +28,11 @@ public final class CommandException extends Exception {
     }
 
     public static CommandException of(String message) {
-        return new CommandException(message, 1, 0, "");
+        return of(message, 1);
+    }
+
+    public static CommandException of(String message, int exit) {
+        return new CommandException(message, exit, 0, "");
     }
 
     /// Creates the exception for a failed file operation. The JDK's message is often only the

@@ -1,6 +1,7 @@
 package swarm.cli.command;
 
 import java.util.List;
+import java.util.regex.Matcher;
 
 /// Spells the commands in advice so that this user can type them as they are printed. Advice has
 /// them in backticks and as root would type them, because a daemon does not know its client.
@@ -8,7 +9,9 @@ import java.util.List;
 /// @param program     the command with which the user has started this program
 /// @param sudoProgram the command that starts it with sudo
 /// @param needsSudo   whether the user manages root's node, but not from a shell of root
-public record Hints(String program, String sudoProgram, boolean needsSudo) {
+/// @param onManager   the command for advice that is to be followed "on a manager". It differs only
+///                    in a lab, whose commands name their node.
+public record Hints(String program, String sudoProgram, boolean needsSudo, String onManager) {
     /// The commands that start or end a node. They act on the daemon of the user who runs them.
     public static final List<String> NODE_COMMANDS =
             List.of("init", "join", "restore", "leave", "daemon");
@@ -18,9 +21,22 @@ public record Hints(String program, String sudoProgram, boolean needsSudo) {
             "dmesg|ethtool|ip6?tables[a-z-]*|journalctl|kill|modprobe|ss|sysctl|systemctl|"
                     + "timedatectl";
 
+    public Hints(String program, String sudoProgram, boolean needsSudo) {
+        this(program, sudoProgram, needsSudo, program);
+    }
+
+    public Hints withOnManager(String command) {
+        return new Hints(program, sudoProgram, needsSudo, command);
+    }
+
     /// Returns the advice with this user's commands.
     public String spell(String advice) {
-        return (needsSudo ? withSudo(advice) : advice).replace("`swarm ", "`" + program + " ");
+        String text = needsSudo ? withSudo(advice) : advice;
+        if (!onManager.equals(program)) {
+            text = text.replaceAll("`swarm (?=[^`]*` on a manager)",
+                    Matcher.quoteReplacement("`" + onManager + " "));
+        }
+        return text.replace("`swarm ", "`" + program + " ");
     }
 
     /// Returns the command that starts this program for one of the `NODE_COMMANDS`.

@@ -12,9 +12,9 @@ public final class Suggestion {
     private static final int SHOWN_MAX = 4;
     /// The commands of Docker's client that concern one engine, and that this program lacks.
     private static final List<String> OF_DOCKER = List.of("build", "builder", "buildx", "compose",
-            "container", "context", "cp", "image", "images", "inspect", "kill", "login", "logout",
-            "logs", "plugin", "ps", "pull", "push", "restart", "rm", "rmi", "run", "start", "stats",
-            "system", "tag", "top", "volume");
+            "container", "context", "image", "images", "inspect", "kill", "login", "logout",
+            "logs", "plugin", "ps", "pull", "push", "restart", "rm", "rmi", "run", "start",
+            "system", "tag", "volume");
 
     private Suggestion() {
     }

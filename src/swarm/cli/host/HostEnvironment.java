@@ -64,6 +64,10 @@ public final class HostEnvironment implements Environment {
     private Optional<HttpClient> http = Optional.empty();
     /// What follows the error of a lost connection, once the command only waits; else empty.
     private String continuing = "";
+    /// Whether the command cleans up after an interrupt.
+    private boolean cleansUp;
+    /// Whether a reader has closed a standard stream.
+    private boolean readerLeft;
 
     public HostEnvironment(GlobalFlags global) {
         this.global = global;
@@ -152,12 +156,14 @@ public final class HostEnvironment implements Environment {
                 ? " For a daemon at DOCKER_HOST, set SWARM_HOST=$DOCKER_HOST." : "");
     }
 
-    /// Writes to a standard stream. Ends the process if the reader has closed it.
+    /// Writes to a standard stream. If the reader has closed it, that ends the process, or
+    /// interrupts a command that cleans up.
     @Override
     public void write(boolean error, byte[] bytes) {
         PrintStream stream = error ? System.err : System.out;
         stream.write(bytes, 0, bytes.length);
-        if (stream.checkError()) {
+        readerLeft |= stream.checkError();
+        if (readerLeft && !cleansUp) {
             Runtime.getRuntime().halt(1);
         }
     }
@@ -317,7 +323,8 @@ public final class HostEnvironment implements Environment {
     public BooleanSupplier deferInterrupt() {
         Thread hook = new Thread(() -> pause(CLEANUP_MS));
         Runtime.getRuntime().addShutdownHook(hook);
-        return hook::isAlive;
+        cleansUp = true;
+        return () -> hook.isAlive() || readerLeft;
     }
 
     @Override
@@ -391,8 +398,9 @@ public final class HostEnvironment implements Environment {
     @Override
     public Hints hints() {
         Invocation invocation = Invocation.ofThisProcess();
-        return root() ? invocation.forRoot(System.getenv())
+        Hints hints = root() ? invocation.forRoot(System.getenv())
                 : invocation.forUser(global.fellBack());
+        return hints.withOnManager(System.getProperty("swarm.program.manager", hints.program()));
     }
 
     @Override

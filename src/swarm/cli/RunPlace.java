@@ -1,0 +1,69 @@
+package swarm.cli;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import swarm.cli.command.CommandContext;
+import swarm.cli.command.CommandException;
+import swarm.core.model.Node;
+import swarm.core.model.Service;
+import swarm.core.model.Storage;
+import swarm.core.model.TaskSpec;
+import swarm.core.replies.MoveProgress;
+import swarm.json.Json;
+
+/// Where `service run` runs its command, and which slot of the service it stands for. `node` is
+/// that of a running task, which has the service's image and sees its files. Without such a task
+/// it is the slot's home. It is empty if the slot has none; the scheduler then takes the job to the
+/// volumes that it mounts, as it would take the service.
+///
+/// `slot` counts as in `service ps`, and is 0 for a global service.
+record RunPlace(Optional<String> node, long slot) {
+    /// `name` is as the user has typed it. `nodes` has all nodes by id.
+    static RunPlace of(CommandContext context, String name, Service service,
+            TreeMap<String, Node> nodes) throws CommandException {
+        TaskSpec spec = service.spec().taskTemplate();
+        ServiceTasks tasks = ServiceTasks.of(context, name);
+        List<Json.Obj> usable = tasks.running().stream()
+                .filter(task -> canRun(nodes, task.str("NodeID"), spec)).toList();
+        String named = ServiceTasks.part(name, 1);
+        boolean hasHomes =
+                !service.isGlobal() && Storage.of(spec, service.spec().labels()) == Storage.LOCAL;
+        long first = named.matches("\\d{1,9}") ? Long.parseLong(named) : service.isJob() ? 0 : 1;
+        long slot = usable.isEmpty() ? first : usable.getFirst().num("Slot");
+        Optional<String> home = hasHomes ? home(context, service, slot) : Optional.empty();
+        if (!named.isEmpty() && tasks.inSlot().isEmpty() && home.isEmpty()) {
+            throw CommandException.of("the service has no such slot; see `swarm service ps "
+                    + service.spec().name() + "`");
+        }
+        Optional<String> node = usable.stream().findFirst().map(task -> task.str("NodeID"))
+                .or(() -> home).or(() -> Optional.of(named).filter(nodes::containsKey));
+        boolean hasChosen = named.isEmpty() && Storage.ofMounts(spec) == Storage.LOCAL
+                && tasks.all().stream().map(ServiceTasks::slot).distinct().count() > 1;
+        if (hasChosen && node.isPresent()) {
+            context.environment.printError("Using the data of " + service.spec().name()
+                    + (service.isGlobal() ? "" : "." + slot) + " on " + hostname(nodes, node.get())
+                    + ".\n");
+        }
+        return new RunPlace(node, service.isGlobal() ? 0 : slot);
+    }
+
+    static String hostname(TreeMap<String, Node> nodes, String id) {
+        return nodes.containsKey(id) ? nodes.get(id).description().hostname() : id;
+    }
+
+    private static boolean canRun(TreeMap<String, Node> nodes, String id, TaskSpec spec) {
+        return Optional.ofNullable(nodes.get(id)).filter(Node::schedulable).filter(spec::allows)
+                .isPresent();
+    }
+
+    /// What a command wrote during a move would stay in the old copy.
+    private static Optional<String> home(CommandContext context, Service service, long slot)
+            throws CommandException {
+        MoveProgress move = SlotCommands.progress(context, service.key(), slot);
+        if (!move.target().isEmpty()) {
+            throw CommandException.of("its data is being moved; run the command after the move");
+        }
+        return Optional.of(move.home()).filter(home -> !home.isEmpty());
+    }
+}
