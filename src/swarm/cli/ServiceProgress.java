@@ -89,8 +89,12 @@ final class ServiceProgress {
             throw CommandException.of(reading.failureText(context));
         }
         deployment.failure().ifPresent(failure -> {
+            boolean isRepeated = printed.contains(line(failure.heading(), failure.text()))
+                    && lines.containsKey("its output");
+            boolean hasOutput =
+                    failure.task().status().state() == TaskState.FAILED && failure.task().hasRun();
             show(failure.heading(), failure.text());
-            if (failure.task().status().state() == TaskState.FAILED && failure.task().hasRun()) {
+            if (hasOutput && !isRepeated) {
                 show("its output", reading.logsCommand(context));
             }
         });
@@ -141,8 +145,12 @@ final class ServiceProgress {
         }
     }
 
+    private static String line(String name, String text) {
+        return name + ": " + Text.line(text) + "\n";
+    }
+
     private void show(String name, String text) {
-        String line = name + ": " + Text.line(text) + "\n";
+        String line = line(name, text);
         if (context.args.isSet("quiet") || line.equals(lines.put(name, line))) {
             return;
         }

@@ -167,6 +167,7 @@ final class IncidentSite implements AutoCloseable {
                 .replaceAll(":\\d+/private", ":PORT/private")
                 .replaceAll("(docker login [\\d.]+):\\d+", "$1:PORT")
                 .replaceAll("\\b[0-9a-z]{25}\\b", "ID")
+                .replaceAll("(app\\.1\\.)[0-9a-z]{12}\\b", "$1ID")
                 .replaceAll("\\d{4}-\\S+Z", "TIME").replaceAll("(free\\s+is\\s+)[\\d.]+", "$1N")
                 .replaceAll("(process |log-|byte )\\w+", "$1N");
     }

@@ -83,11 +83,16 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
         }
         if (!lacksTasks() && last.filter(task -> task.has(Kind.ROLLED_BACK)).isPresent()) {
             return reason.map(why -> Kind.ROLLED_BACK.of(name + " was rolled back, after " + why)
-                    .withRemedy(loginRemedy(failureOfUpdate()).orElse("")));
+                    .withRemedy(loginRemedy(failureOfUpdate()).orElse(output(last).strip())));
+        }
+        boolean isPast = !lacksTasks() && !isJob()
+                && last.filter(task -> !task.desiredState().before(TaskState.COMPLETE)).isPresent();
+        if (isPast && last.get().has(Kind.UNHEALTHY) && last.get().status().state().terminal()) {
+            return Optional.of(Kind.RECOVERED.of(name + " is healthy again, after " + reason.get())
+                    .withRemedy("If a service that it needs was away, nothing is left to do."
+                            + output(last) + PAST));
         }
         if (last.isPresent() || lacksTasks() && !waitsForData) {
-            boolean isPast = !lacksTasks() && service.jobStatus().isEmpty()
-                    && !last.get().desiredState().before(TaskState.COMPLETE);
             return Optional.of(Kind.TASKS_FAIL.of(name + ": " + (waitsForData ? "" : running)
                     + reason.orElse("No error is reported."))
                     .withRemedy(remedy(last) + (isPast ? PAST : "")));
@@ -112,7 +117,7 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
             return problem.withRemedy(remedy(failed));
         }
         if (update.message().contains(Phrases.CANNOT_ROLL_BACK)) {
-            return problem.withRemedy("Deploy a corrected version.");
+            return problem.withRemedy("Deploy a corrected version." + output(failed));
         }
         // A rollback would run tasks again that have done their work.
         if (service.deployment().filter(found -> found.counts().completed() > 0).isPresent()) {
@@ -120,7 +125,7 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
                     + "--detach --update-failure-action continue " + service.name()
                     + "`. Otherwise deploy a corrected version.");
         }
-        return problem;
+        return problem.withRemedy(problem.remedy() + output(failed));
     }
 
     private static Optional<String> loginRemedy(Optional<TaskError> failed) {
@@ -130,7 +135,7 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
 
     private boolean lacksTasks() {
         long filled = service.serviceStatus().runningTasks() + service.doneSlots();
-        return service.jobStatus().isEmpty() && filled + service.lostSlots() < desiredTasks();
+        return !isJob() && filled + service.lostSlots() < desiredTasks();
     }
 
     /// As in Docker, the API's number for a global service lacks the slots whose task has ended.
@@ -147,7 +152,7 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
     /// reboot has ended is no problem once it is replaced, or its successor waits for data.
     private boolean hasFailed(TaskError task, boolean waitsForData) {
         boolean wasReplaced = task.has(Kind.INTERRUPTED) && (waitsForData || !lacksTasks())
-                && service.jobStatus().isEmpty();
+                && !isJob();
         boolean concernsData = task.problem().filter(Problem::concernsData).isPresent();
         if (wasReplaced || concernsData || task.status().err().isEmpty()) {
             return false;
@@ -194,7 +199,7 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
     private String remedyForWaits() {
         String remedy = remedy(
                 service.waits().stream().flatMap(wait -> wait.failure().stream()).max(BY_TIME));
-        if (service.waits().stream().noneMatch(Waiting::lastsUntilUpdate)) {
+        if (isJob() || service.waits().stream().noneMatch(Waiting::lastsUntilUpdate)) {
             return remedy;
         }
         return remedy + " To start all its tasks again, run `swarm service update --force "
@@ -203,26 +208,48 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
 
     private String remedy(Optional<TaskError> failed) {
         String own = failed.flatMap(TaskError::problem).map(Problem::remedy).orElse("");
-        if (!own.isEmpty()) {
-            return own;
+        if (!own.isEmpty() && !repeatsJob(own, failed.get())) {
+            return own + output(failed);
         }
         if (failed.filter(ServiceReport::hasCompleted).isPresent()) {
             return "The program of a service must stay in the foreground. If it is to run only "
                     + "once, run `swarm service update --detach --restart-condition on-failure "
                     + "--update-failure-action continue " + service.name() + "`.";
         }
-        String command = failed.map(ServiceReport::command).orElse("ps");
-        return "Run `swarm service " + command + " " + service.name() + "`.";
+        return "Run `swarm service " + failed.map(this::command).orElse("ps " + service.name())
+                + "`.";
+    }
+
+    private boolean isJob() {
+        return service.jobStatus().isPresent();
+    }
+
+    /// Any update runs all tasks of a job again, also those that have done their work.
+    private boolean repeatsJob(String remedy, TaskError failed) {
+        ServiceSummary.Counts counts = service.serviceStatus();
+        boolean hasRun = failed.hasRun() || counts.runningTasks() + counts.completedTasks() > 0;
+        return isJob() && hasRun && remedy.contains("`swarm service update ");
+    }
+
+    /// Returns a further sentence with the command for a failed program's output; else "".
+    private String output(Optional<TaskError> failed) {
+        return failed.filter(ServiceReport::hasOutput)
+                .map(task -> " For its output, run `swarm service " + command(task) + "`.")
+                .orElse("");
     }
 
     /// Returns the command that shows more: the output if the program has failed, otherwise the
     /// errors in full. A task without a node does not fit on any.
-    private static String command(TaskError task) {
-        if (task.nodeId().isEmpty()) {
-            return "inspect --pretty";
+    private String command(TaskError task) {
+        if (hasOutput(task)) {
+            return "logs --tail 20 " + task.nameIn(service.name());
         }
-        boolean hasRun = task.exitedWithError() && !task.has(Kind.START_FAILED);
-        return hasRun && !wasInterrupted(task) ? "logs --tail 20" : "ps --no-trunc";
+        return (task.nodeId().isEmpty() ? "inspect --pretty " : "ps --no-trunc ") + service.name();
+    }
+
+    private static boolean hasOutput(TaskError task) {
+        boolean hasFailed = task.status().state() == TaskState.FAILED || task.exitedWithError();
+        return hasFailed && task.hasRun() && !wasInterrupted(task);
     }
 
     private static boolean hasCompleted(TaskError task) {

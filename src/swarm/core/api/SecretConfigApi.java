@@ -13,8 +13,11 @@ import swarm.core.model.Dependency;
 import swarm.core.model.FileReference;
 import swarm.core.model.Ids;
 import swarm.core.model.Problem;
+import swarm.core.model.RestartPolicy;
 import swarm.core.model.Service;
 import swarm.core.model.StoredObject;
+import swarm.core.model.Task;
+import swarm.core.model.TaskState;
 import swarm.core.model.Version;
 import swarm.core.orchestrator.Rollback;
 import swarm.core.store.Change;
@@ -137,11 +140,13 @@ enum SecretConfigApi {
                 .orElseGet(() -> new Change.Create(made(spec, moment)));
     }
 
-    /// Returns a problem for each secret or config of a service that has newer content.
+    /// Returns a problem for each secret or config of a service that has newer content. A job has
+    /// none, nor has a service that has run once and ended: the remedy would run them again.
     static List<Problem> oldContent(Service service, View view) {
         List<Problem> problems = new ArrayList<>();
         for (FileReference file : service.spec().taskTemplate().container().files()) {
-            if (view.dependency(file.id()).filter(Dependency::superseded).isPresent()) {
+            boolean isOld = view.dependency(file.id()).filter(Dependency::superseded).isPresent();
+            if (isOld && !service.isJob() && !hasEnded(service, view)) {
                 // Version 0.6.0 removes the new content while the old one is in use.
                 boolean removed = view.dependencyTable(file.kind()).named(file.name()).isEmpty();
                 String first = removed ? "The new one was removed. Create it again, and"
@@ -160,6 +165,14 @@ enum SecretConfigApi {
             }
         }
         return problems;
+    }
+
+    private static boolean hasEnded(Service service, View view) {
+        List<Task> tasks = view.tasksOf(service.id());
+        boolean runsOnce = service.spec().taskTemplate().restart().conditionOrAny()
+                != RestartPolicy.Condition.ANY;
+        return runsOnce && tasks.stream().allMatch(task -> task.state().terminal())
+                && tasks.stream().anyMatch(task -> task.state() == TaskState.COMPLETE);
     }
 
     /// Returns the services that use a secret or config, also with its old content. Lists show only

@@ -77,7 +77,7 @@ final class ShownTask {
 
     /// Returns the members of a task that describe its error, with this status.
     static TaskError error(View view, Task task, TaskStatus status) {
-        return new TaskError(slotNumber(task), nodeId(task), desiredState(view, task),
+        return new TaskError(task.key(), slotNumber(task), nodeId(task), desiredState(view, task),
                 TaskError.Status.of(status));
     }
 

@@ -14,6 +14,7 @@ import swarm.core.model.Problem;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceMode;
 import swarm.core.model.TaskState;
+import swarm.core.model.TaskStatus;
 import swarm.core.model.UpdateStatus;
 import swarm.core.replies.Deployment;
 import swarm.core.replies.Deployment.Stage;
@@ -142,9 +143,21 @@ public final class DeploymentCheck {
     /// Returns the task that has paused the update, or led to its rollback.
     private Optional<TaskError> failureOfUpdate() {
         return service.updateStatus().flatMap(UpdateStatus::failure)
-                .map(failure -> new TaskError(failure.slot(),
+                .map(failure -> new TaskError(idOf(failure), failure.slot(),
                         failure.node().map(NodeId::text).orElse(""), TaskState.SHUTDOWN,
                         TaskError.Status.of(failure.status())));
+    }
+
+    /// Returns the id of the stored failure's task. If the history no longer has that, it is the
+    /// id of the slot's next task with the same error, or else empty.
+    private String idOf(UpdateStatus.FailedTask failure) {
+        TaskStatus stored = failure.status();
+        return tasks.stream().map(ObservedTask::shown).filter(task -> task.slot() == failure.slot())
+                .filter(task -> task.status().state() == stored.state()
+                        && task.status().err().equals(stored.err())
+                        && !task.status().timestamp().isBefore(stored.timestamp()))
+                .min(Comparator.comparing(task -> task.status().timestamp())).map(TaskError::id)
+                .orElse("");
     }
 
     // The slots
