@@ -1,14 +1,34 @@
 #!/bin/sh
-# Grades an exercise in the lab of the user who runs it. Prints one line for each point, and exits
-# with 0 if all are earned. Copy it for exercises of your own.
+# Grades an exercise. Prints one line for each point, and exits with 0 if all are earned. Copy it
+# for exercises of your own.
 #
-# The exercise: in the lab of `lab.sh up --no-demo 1 2`, run a service `shop` with four replicas,
-# none of them on the manager. It must survive the loss of a worker.
+#     grade.sh               grade the lab of the user who runs it
+#     grade.sh containers    grade the nodes in containers
+#
+# The exercise: in a swarm with the manager node1 and at least two workers, run a service `shop`
+# with four replicas, none of them on a manager. It must survive the loss of a worker.
 # shellcheck disable=SC2317 # the checks are called by `point`
 set -u
 
-lab=$(dirname "$0")/lab.sh
+here=$(dirname "$0")
 missed=0
+
+# The checks need three verbs: `manager` runs a command of swarm on node1, `lose` and `restore`
+# take the number of a node.
+case "$*" in
+"")
+    manager() { "$here/lab.sh" on 1 "$@"; }
+    lose() { "$here/lab.sh" kill "$1"; }
+    restore() { "$here/lab.sh" back "$1" 2>/dev/null; } ;;
+containers)
+    compose() { docker compose -f "$here/containers/compose.yml" "$@"; }
+    manager() { compose exec -T node1 swarm "$@" </dev/null; }
+    lose() { compose kill "node$1" 2>/dev/null; }
+    restore() { compose start "node$1" 2>/dev/null; } ;;
+*)
+    echo "usage: $0 [containers]" >&2
+    exit 2 ;;
+esac
 
 # Awards the point named $1 if the rest, a command, succeeds.
 point() {
@@ -17,28 +37,47 @@ point() {
     if "$@" >/dev/null; then echo "pass: $name"; else echo "FAIL: $name"; missed=1; fi
 }
 
+# Whether a command succeeds within a minute.
+soon() {
+    until_s=$(($(date +%s) + 60))
+    until "$@"; do
+        [ "$(date +%s)" -lt "$until_s" ] || return 1
+        sleep 1
+    done
+}
+
+# Whether all nodes are ready, and each service has all its replicas or completions.
+healthy() {
+    nodes=$(manager node ls --format '{{.Status}} {{.ManagerStatus}}' 2>/dev/null) &&
+        ! echo "$nodes" | grep -qE 'Down|Unknown|Unreachable' &&
+        services=$(manager service ls --format '{{.Replicas}}' 2>/dev/null) &&
+        ! echo "$services" | grep -qvE '^$|^([0-9]+)/\1( \(max.*)?$|\(([0-9]+)/\3 completed'
+}
+
 # Prints the node of each running task.
 places() {
-    "$lab" on 1 service ps shop --filter desired-state=running \
+    manager service ps shop --filter desired-state=running \
         --format '{{.Node}} {{.CurrentState}}' 2>/dev/null | awk '$2 == "Running" {print $1}'
 }
 
-# Whether exactly four tasks run, all on nodes that match $1.
-four_on() {
+# Whether exactly four tasks run, all on workers, and none on node $1.
+four_on_workers() {
+    workers=$(manager node ls --filter role=worker --format '{{.Hostname}}' | grep -vx "node$1")
     found=$(places)
-    [ "$(echo "$found" | grep -c .)" -eq 4 ] && ! echo "$found" | grep -qvx "$1"
+    [ "$(echo "$found" | grep -c .)" -eq 4 ] && ! echo "$found" | grep -qvxF "$workers"
 }
 
+# Loses the worker with the most tasks.
 survives_loss() {
-    four_on 'node.' && "$lab" kill 3 || return 1
-    until_s=$(($(date +%s) + 45))
-    until four_on node2 || [ "$(date +%s)" -gt "$until_s" ]; do sleep 1; done
-    four_on node2
+    four_on_workers none || return 1
+    lost=$(places | sort | uniq -c | sort -rn | sed -n '1s/.*node//p')
+    lose "$lost" || return 1
+    soon four_on_workers "$lost"
     moved=$?
-    "$lab" back 3 2>/dev/null && "$lab" wait && [ "$moved" -eq 0 ]
+    restore "$lost" && soon healthy && [ "$moved" -eq 0 ]
 }
 
-point "the swarm is healthy" "$lab" wait
-point "shop has four replicas, all on workers" four_on 'node[23]'
+point "the swarm is healthy" soon healthy
+point "shop has four replicas, all on workers" four_on_workers none
 point "they stay on workers when one is lost" survives_loss
 exit $missed

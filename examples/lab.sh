@@ -3,6 +3,7 @@
 #
 #     lab.sh up                     start three managers and two workers, lose the leader (make lab)
 #     lab.sh up --no-demo 5 1       start five managers and one worker, and nothing else
+#     lab.sh up 0 3                 start three nodes in no swarm, for your own init and join
 #     lab.sh on 3 node ls           run a command of swarm on node 3; join takes a name like node1
 #     lab.sh on leader raft status  run one on the manager that leads
 #     lab.sh on 3 docker ps         run Docker's client on node 3; ps lists that node's tasks
@@ -65,7 +66,8 @@ as() {
 on() {
     node=$1
     shift
-    as "$node" "$JAVA" "-Dswarm.program=${typed:-$0 on $node}" -jar "$top/swarm.jar" "$@"
+    as "$node" "$JAVA" "-Dswarm.program=${typed:-$0 on $node}" \
+        "-Dswarm.program.manager=$0 on leader" -jar "$top/swarm.jar" "$@"
 }
 
 # Says a command as a user of node $1 types it, and runs it.
@@ -186,9 +188,9 @@ up() {
     tell=show
     [ "${1:-}" != --no-demo ] || { tell=quietly; shift; }
     managers=${1:-3} workers=${2:-2} port=${SWARM_LAB_PORT:-2377}
-    if [ $# -eq 1 ] || [ $# -gt 2 ] || ! within "$managers" 1 $nodes_max ||
-            ! within "$workers" 0 $((nodes_max - managers)); then
-        fail "usage: $0 up [--no-demo] [MANAGERS WORKERS], with 1 manager to $nodes_max nodes"
+    if [ $# -eq 1 ] || [ $# -gt 2 ] || ! within "$managers" 0 $nodes_max ||
+            ! within "$workers" $((managers == 0)) $((nodes_max - managers)); then
+        fail "usage: $0 up [--no-demo] [MANAGERS WORKERS], with 1 to $nodes_max nodes"
     fi
     within "$port" 1 65535 || fail "SWARM_LAB_PORT is \"$port\": a port is a number from 1 to 65535"
     [ -e "$top/swarm.jar" ] || fail "cannot start the lab: swarm.jar is missing; run make"
@@ -203,25 +205,52 @@ up() {
     choose_engine
     for one in $(seq $count); do mkdir "$dir/$one"; done
     wall
-    $tell 1 init --dispatcher-heartbeat 1s --advertise-addr "$net.1:$port"
-    token=$(on 1 join-token --quiet manager)
-    for one in $(seq 2 $count); do
-        [ "$one" -ne $((managers + 1)) ] || token=$(on 1 join-token --quiet worker)
-        enter "$one" "$token"
-    done
-    await grep -q ^http: "$dir/wall"
-    if [ $tell = show ]; then demonstrate; else await healthy; fi
+    if [ "$managers" -gt 0 ]; then
+        form
+        first='on 1 raft log' second="kill $count"
+    else
+        each start $(seq $count)
+        await grep -q ^http: "$dir/wall"
+        first='on 1 init' second='on 1 node ls'
+    fi
     trap - EXIT
     cat <<END
 
 Go on in this lab (its files are in $dir), for example:
-    $0 on 1 raft log
-    $0 kill $count
+    $0 $first
+    $0 $second
     $0 help
 The lessons in examples/lessons use it, and the page at $(cat "$dir/wall") shows it live.
 Stop it and remove its files:
     make lab-down
 END
+}
+
+form() {
+    $tell 1 init --dispatcher-heartbeat 1s --advertise-addr "$net.1:$port"
+    token=$(on 1 join-token --quiet manager)
+    for one in $(seq 2 "$count"); do
+        [ "$one" -ne $((managers + 1)) ] || token=$(on 1 join-token --quiet worker)
+        enter "$one" "$token"
+    done
+    await grep -q ^http: "$dir/wall"
+    if [ "$tell" = show ]; then demonstrate; else await healthy; fi
+}
+
+# Starts the daemon of node $1, which is in no swarm. Docker's client cannot start one.
+start() {
+    state=$dir/$1/state
+    ( umask 077; mkdir -p "$state"; : >> "$state/swarm.log" )
+    # setsid: the daemon outlives the terminal, as one that `init` starts does.
+    ( exec >>"$state/swarm.log" 2>&1 </dev/null
+        as "$1" setsid "$JAVA" -jar "$top/swarm.jar" daemon --data-dir "$state" ) &
+    await answers "$1" $!
+}
+
+# Whether node $1 answers. Fails if its process $2 has ended.
+answers() {
+    kill -0 "$2" 2>/dev/null || fail "node$1 has not started: see its log"
+    on "$1" status >/dev/null 2>&1
 }
 
 # Starts a service, and loses the leader if the other managers can do without it.
@@ -327,20 +356,38 @@ begin() {
     shift 2
     for word; do
         shift
-        case $word in node[1-9] | node[1-9][0-9]) word=$net.${word#node}:$port ;; esac
-        set -- "$@" "$word"
+        set -- "$@" "$(by_address "$word")"
     done
     on "$node" "$verb" --advertise-addr "$net.$node:$port" "$@"
+}
+
+# Prints word $1; for a name like node1 or node1:2377, that node's address.
+by_address() {
+    number=${1#node}
+    case ${1%:*} in
+    node[1-9] | node[1-9][0-9]) echo "$net.${number%:*}:$port" ;;
+    *) printf '%s\n' "$1" ;;
+    esac
 }
 
 # Prints the id of node $1 in its swarm; nothing if it is in none.
 node_id() { sed -n 's/.*"Node":"\([0-9a-z]*\)".*/\1/p' "$dir/$1/state/node.json" 2>/dev/null || true; }
 
-# All nodes have the same engine, so a list of containers is cut down to those of node $1.
+# All nodes have the same engine, so a list of containers is cut down to those of node $1. They
+# have the same network too, so each gets its own address on loopback, as in `begin`.
 use_docker() {
     socket=unix://$dir/$1/swarm.sock own=label=com.docker.swarm.node.id=$(node_id "$1")
+    addr=$net.$1:$port
     shift 2
     case "${1:-} ${2:-}" in
+    "swarm init" | "swarm join")
+        verb=$2
+        shift 2
+        for word; do
+            shift
+            set -- "$@" "$(by_address "$word")"
+        done
+        set -- swarm "$verb" --advertise-addr "$addr" --listen-addr "$addr" "$@" ;;
     "ps "* | "container ls" | "container list" | "container ps") set -- "$@" --filter "$own" ;;
     esac
     docker -H "$socket" "$@"
@@ -351,7 +398,8 @@ address() {
     echo "$net.$1"
 }
 
-# Whether the swarm has a leader, all its nodes are ready, and each service has all its replicas.
+# Whether the swarm has a leader, all its nodes are ready, and each service has all its replicas
+# or completions.
 # Sets unwell to what is wrong. A daemon that has just ended is still listed as ready.
 healthy() {
     asked=
@@ -366,7 +414,8 @@ healthy() {
     [ -n "$asked" ] &&
         services=$(on "$asked" service ls --format '{{.Name}} {{.Replicas}}' 2>/dev/null) || return 1
     unwell=$(echo "$listed" | awk '$2 != "Ready" || $3 == "Unreachable" {print $1, "is not ready"}'
-        echo "$services" | awk -F '[ /]' '$2 != $3 {print $1, "has", $2, "of", $3, "replicas"}')
+        echo "$services" | awk -F '[ /]' '/completed/ {sub(/ [^(]*\(/, " ")}    # a job: 0/1 (1/1 …
+            $2 != $3 {print $1, "has", $2, "of", $3, "replicas"}')
     [ -z "$unwell" ]
 }
 
@@ -391,8 +440,9 @@ crash() {
 back() {
     need_node "$1"
     ! runs "$1" || fail "node$1 runs already"
-    member "$1" || fail "node$1 is in no swarm: let it join one with $0 on $1 join"
-    said=$(on "$1" init)    # starts the daemon, because the node is in a swarm
+    said=
+    # In a swarm, `init` only starts the daemon.
+    if member "$1"; then said=$(on "$1" init); else start "$1"; fi
     echo "node$1 is back$(expr "$said" : '.*\(, but locked.*\)')"
 }
 
@@ -432,7 +482,7 @@ each() {
     for one; do "$deed" "$one"; done
 }
 
-help() { sed -n '4,16s/^# \{0,4\}//p' "$0"; }
+help() { sed -n '4,17s/^# \{0,4\}//p' "$0"; }
 
 verb=${1:-up}
 [ $# -eq 0 ] || shift

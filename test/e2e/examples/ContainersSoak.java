@@ -147,6 +147,7 @@ class ContainersSoak {
             type("docker compose exec node1 docker stack rm demo");
             checkIdleMemory();
             reachOwnServices();
+            grade();
         } catch (AssertionError failed) {
             System.out.println(laptop.run("docker compose logs --tail 30").out()
                     + on(2, "swarm status").out());
@@ -247,6 +248,12 @@ class ContainersSoak {
 
     private void awaitOwnService(String request) throws IOException {
         Lab.await(request, () -> laptop.run(request).text().equals("mine"));
+    }
+
+    private void grade() throws IOException {
+        on(1, "swarm service create --quiet --name shop --replicas 4 --constraint "
+                + "node.role==worker busybox:lab sleep 1d").ok();
+        type("sh ../grade.sh containers");
     }
 
     private void shutDownNode() throws IOException {

@@ -38,7 +38,7 @@ class LabFailureTest {
 
     @Test
     void labOfAnImpossibleSizeIsRefused(@TempDir Path dir) throws IOException {
-        for (String size : List.of("0 2", "3", "3 18", "3 x", "08 1", "3 2 1", "--demo")) {
+        for (String size : List.of("0 0", "3", "3 18", "3 x", "08 1", "3 2 1", "--demo")) {
             CommandResult up = CommandResult.run(Map.of("JAVA", "false", "SWARM_LAB", dir + "/lab"),
                     List.of("sh", "-c", "sh \"$0\" up " + size, ROOT + "/examples/lab.sh"));
             assertTrue(up.status() == 1 && up.err().startsWith("usage: "), size + ": " + up.err());

@@ -4,6 +4,7 @@ import static e2e.examples.ReadmeSlow.JVM_FLAGS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.TempDirectory;
@@ -42,6 +43,23 @@ class LabSoak {
         assertEquals(3, lines.stream().filter(line -> line.startsWith("pass: ")).count(),
                 lines.toString());
         assertFalse(Files.exists(place));
+    }
+
+    @Test void nodesInNoSwarmAreFormedOnLoopbackWithBothClients() throws IOException {
+        String script = Document.lesson(ROOT.resolve("examples/README.md")).get(1);
+        String shown = run(script.replace("$lab down",
+                "! ss -Hltn sport 2377 | grep -v 127.0 || exit 1")).ok().out();
+        assertTrue(shown.contains("as a worker") && shown.contains("Reachable"), shown);
+    }
+
+    @Test void replicasOnOneWorkerMissAPointAndAFinishedJobMissesNone() throws IOException {
+        CommandResult graded = run("""
+                lab=examples/lab.sh; $lab up --no-demo 1 2
+                create="$lab on 1 service create --quiet"
+                $create --name shop --replicas 4 --constraint node.hostname==node2 lab sleep 1d
+                $create --name once --mode replicated-job lab true
+                $lab wait; examples/grade.sh | cut -c 1-4 | xargs""").ok();
+        assertEquals("pass pass FAIL", graded.lines().getLast(), graded.out());
     }
 
     @Test void failedLabStartLeavesNothing() throws IOException {
