@@ -25,15 +25,23 @@ class EngineTroubleSoak {
             lab.swarm("service", "create", "-d", "--name", "web", "--replicas", "0",
                     "--no-resolve-image", "busybox:lab").ok();
             engine.set(EngineProxy.Condition.HANGS);
-            lab.swarm("service", "update", "-d", "--force", "web").ok();
-            api.ask("POST", "/networks/create", "{\"Name\":\"n\",\"Driver\":\"overlay\"}").ok();
-            api.read("/networks/n").ok();
-            api.read(OF_STACK).ok();
-            for (String query : List.of("/networks", "/networks/other", "/distribution/x/json")) {
-                ApiClient.Response refused = api.read(query);
-                assertEquals(503, refused.status(), query);
-                assertTrue(refused.text().contains("does not answer; restart it"), refused.text());
+            try {
+                askWhileItHangs(lab, api);
+            } finally {
+                engine.set(EngineProxy.Condition.WELL);
             }
+        }
+    }
+
+    private static void askWhileItHangs(Lab lab, ApiClient api) throws IOException {
+        lab.swarm("service", "update", "-d", "--force", "web").ok();
+        api.ask("POST", "/networks/create", "{\"Name\":\"n\",\"Driver\":\"overlay\"}").ok();
+        api.read("/networks/n").ok();
+        api.read(OF_STACK).ok();
+        for (String query : List.of("/networks", "/networks/other", "/distribution/x/json")) {
+            ApiClient.Response refused = api.read(query);
+            assertEquals(503, refused.status(), query);
+            assertTrue(refused.text().contains("does not answer; restart it"), refused.text());
         }
     }
 }
