@@ -105,7 +105,7 @@ class ExecSlow {
         assertEquals(100_005, ran.out().length());
         assertTrue(ran.out().startsWith("1\n") && ran.out().endsWith("30000\nend"));
         // The reader leaves, which interrupts the command.
-        assertEquals("ff", manager.shell("SWARM_HOST=" + manager.host() + " " + Lab.java()
+        assertEquals(" ff", manager.shell("SWARM_HOST=" + manager.host() + " " + Lab.java()
                 + " -jar " + TestPaths.jar() + " service run web sh -c 'trap exit TERM; while "
                 + "printf \"\\377\\n\"; do sleep 0.1; done' | head -c 1 | od -An -tx1")
                 .ok().text());
