@@ -250,7 +250,7 @@ start() {
 # Whether node $1 answers. Fails if its process $2 has ended.
 answers() {
     kill -0 "$2" 2>/dev/null || fail "node$1 has not started: see its log"
-    on "$1" status >/dev/null 2>&1
+    ! on "$1" node ls 2>&1 | grep -q 'Cannot connect'
 }
 
 # Starts a service, and loses the leader if the other managers can do without it.
