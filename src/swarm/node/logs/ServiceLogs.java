@@ -1,6 +1,5 @@
 package swarm.node.logs;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +28,7 @@ import swarm.core.store.View;
 import swarm.io.engine.LogFrame;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Link;
+import swarm.runtime.IoConsumer;
 import swarm.runtime.Time;
 
 /// A client's stream of the output of all tasks of a service, on any node. It runs on the leader,
@@ -94,9 +94,10 @@ public final class ServiceLogs implements AutoCloseable {
     private void stream(View view, List<Task> tasks) throws IOException {
         boolean framed = !Lookup.hasTerminal(view, target);
         OutputStream out = client.begin(this::leave);
-        LogFrame.Sink sink = frame -> {
+        IoConsumer<List<LogFrame>> sink = lines -> {
+            byte[] bytes = LogBatch.joined(lines, framed ? LogFrame::bytes : LogFrame::line);
             synchronized (turn) {
-                out.write(framed ? frame.bytes() : frame.line());
+                out.write(bytes);
                 out.flush();
             }
         };
@@ -113,7 +114,7 @@ public final class ServiceLogs implements AutoCloseable {
             return;
         }
         if (!missing.isEmpty()) {
-            sink.put(LogFrame.error(INCOMPLETE + String.join(", ", missing) + "\n"));
+            sink.accept(List.of(LogFrame.error(INCOMPLETE + String.join(", ", missing) + "\n")));
         }
         out.close();
     }
@@ -121,7 +122,7 @@ public final class ServiceLogs implements AutoCloseable {
     /// Looks for new containers until the client disconnects, the followed task has ended, or the
     /// followed object is deleted. Departs: Docker applies `tail` to new containers too, and
     /// follows a task after its end.
-    private void follow(LogFrame.Sink sink) throws IOException {
+    private void follow(IoConsumer<List<LogFrame>> sink) throws IOException {
         LogOptions whole = target.options().withoutTail();
         while (!overWithin(FOLLOW_MS)) {
             if (!(read.get() instanceof ManagerOutput.ReadView now)) {
@@ -145,7 +146,7 @@ public final class ServiceLogs implements AutoCloseable {
     /// Starts to copy the output of tasks that have a container and are not copied yet. Returns
     /// the copying of each node. A node that has failed is asked again only to follow its tasks.
     private synchronized List<Future<?>> add(View view, List<Task> tasks, LogOptions options,
-            LogFrame.Sink sink) {
+            IoConsumer<List<LogFrame>> sink) {
         List<Future<?>> copies = new ArrayList<>();
         if (over) {
             return copies;
@@ -184,12 +185,11 @@ public final class ServiceLogs implements AutoCloseable {
 
     /// Copies the output of tasks of one node to the end, or until this thread is interrupted.
     private void copy(NodeId node, List<AgentMessage.LogSource> tasks, LogOptions options,
-            LogFrame.Sink out) {
-        LogFrame.Sink sink = frame -> {
-            if (frame.stream() == LogFrame.SYSTEM_ERROR) {
-                missing.add(new String(frame.line(), StandardCharsets.UTF_8));
-            } else {
-                out.put(frame);
+            IoConsumer<List<LogFrame>> out) {
+        IoConsumer<List<LogFrame>> sink = lines -> {
+            List<LogFrame> output = withoutErrors(lines);
+            if (!output.isEmpty()) {
+                out.accept(output);
             }
         };
         try {
@@ -209,9 +209,22 @@ public final class ServiceLogs implements AutoCloseable {
         }
     }
 
-    private static void receive(Link link, LogFrame.Sink sink) throws IOException {
+    /// Returns the lines of output, and notes the errors among the frames as missing output.
+    private List<LogFrame> withoutErrors(List<LogFrame> frames) {
+        List<LogFrame> output = new ArrayList<>();
+        for (LogFrame frame : frames) {
+            if (frame.stream() == LogFrame.SYSTEM_ERROR) {
+                missing.add(new String(frame.line(), StandardCharsets.UTF_8));
+            } else {
+                output.add(frame);
+            }
+        }
+        return output;
+    }
+
+    private static void receive(Link link, IoConsumer<List<LogFrame>> sink) throws IOException {
         for (byte[] frame = link.receive(); frame.length > 0; frame = link.receive()) {
-            sink.put(LogFrame.read(new ByteArrayInputStream(frame)).orElseThrow());
+            sink.accept(LogBatch.parse(frame));
         }
     }
 

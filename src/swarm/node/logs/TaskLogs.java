@@ -11,6 +11,7 @@ import swarm.core.protocol.AgentMessage;
 import swarm.io.engine.Engine;
 import swarm.io.engine.LogFrame;
 import swarm.io.transport.StreamSender;
+import swarm.runtime.IoConsumer;
 import swarm.runtime.Time;
 
 /// The output of this node's own tasks, for its own manager and for other managers that request it.
@@ -41,12 +42,13 @@ public final class TaskLogs {
     /// Delivers the requested output, on separate threads.
     public void publish(AgentMessage.SubscribeLogs request) {
         streams.execute(() -> streams.deliver(request.addr(), request.stream(), link ->
-                copy(request.tasks(), request.options(), frame -> link.send(frame.bytes()))));
+                copy(request.tasks(), request.options(), lines -> LogBatch.send(link, lines))));
     }
 
     /// Copies until the output of all tasks has ended, or this thread is interrupted. Many threads
-    /// pass frames to the sink. Output that cannot be read is reported in a frame of its own.
-    void copy(List<AgentMessage.LogSource> wanted, LogOptions options, LogFrame.Sink sink) {
+    /// pass lines to the sink. Output that cannot be read is reported in a frame of its own.
+    void copy(List<AgentMessage.LogSource> wanted, LogOptions options,
+            IoConsumer<List<LogFrame>> sink) {
         try (ExecutorService copiers = Time.threads("logs-task-")) {
             for (AgentMessage.LogSource task : wanted) {
                 copiers.execute(() -> copy(task, options, sink));
@@ -54,16 +56,17 @@ public final class TaskLogs {
         }
     }
 
-    private void copy(AgentMessage.LogSource task, LogOptions options, LogFrame.Sink sink) {
+    private void copy(AgentMessage.LogSource task, LogOptions options,
+            IoConsumer<List<LogFrame>> sink) {
         try {
             if (!tasks.tryAcquire(TURN_MS, TimeUnit.MILLISECONDS)) {
                 throw new IOException("cannot read its output: node " + node + " already copies "
                         + "that of " + TASKS_MAX + " tasks; ask for one task");
             }
-            try {
+            try (LogBatch batch = new LogBatch(options.follow(), sink)) {
                 String details = details(node, task, options);
                 engine.logs(task.containerId(), options,
-                        frame -> sink.put(frame.with(details, options.timestamps())));
+                        frame -> batch.put(frame.with(details, options.timestamps())));
             } finally {
                 tasks.release();
             }
@@ -77,12 +80,12 @@ public final class TaskLogs {
     /// Reports missing output. An error frame ends the client's stream, so a client that follows
     /// tasks gets the error as a line of output instead.
     static void explain(NodeId node, AgentMessage.LogSource task, LogOptions options, String text,
-            LogFrame.Sink sink) {
+            IoConsumer<List<LogFrame>> sink) {
         String time = options.timestamps() ? Time.wall() + " " : "";
         try {
-            sink.put(!options.follow() ? LogFrame.error(text)
+            sink.accept(List.of(!options.follow() ? LogFrame.error(text)
                     : LogFrame.of(LogFrame.STDERR,
-                            time + details(node, task, options) + text + "\n"));
+                            time + details(node, task, options) + text + "\n")));
         } catch (IOException gone) {
             // The client has disconnected, which is also why copying failed.
             Thread.currentThread().interrupt();

@@ -61,8 +61,8 @@ final class TaskLogsSlow {
             TaskLogs logs = new TaskLogs(new NodeId("n1"), new Following(released), streams);
             logs.copy(IntStream.range(0, LIMIT + 2).mapToObj(i -> new AgentMessage.LogSource(
                     new TaskId("t" + i), new ServiceId("s"), "c" + i)).toList(),
-                    new LogOptions(true, true, true, false, "", "", "all", false), frame -> {
-                        lines.add(new String(frame.bytes(), StandardCharsets.UTF_8));
+                    new LogOptions(true, true, true, false, "", "", "all", false), some -> {
+                        lines.add(new String(some.getFirst().bytes(), StandardCharsets.UTF_8));
                         if (lines.size() == 2) {
                             released.countDown();
                         }

@@ -1,0 +1,74 @@
+package swarm.node.logs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import swarm.io.engine.LogFrame;
+import swarm.io.wire.FrameChannel;
+import swarm.json.Since;
+
+/// How many frames a task's output needs on a link.
+class LogBatchTest {
+    private record Recording(int release, List<byte[]> frames) implements FrameChannel {
+        @Override public void send(byte[] frame) {
+            frames.add(frame);
+        }
+
+        @Override public byte[] receive() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override public void goodbye() { }
+
+        @Override public String remoteAddress() {
+            return "";
+        }
+
+        @Override public void close() { }
+    }
+
+    @Test
+    void aShortOutputIsOneFrame() throws IOException {
+        assertEquals(1, frames(100, false, Since.RELEASE));
+    }
+
+    @Test
+    void aLongOutputIsNotCollectedAsAWhole() throws IOException {
+        int frames = frames(10_000, false, Since.RELEASE);
+        assertTrue(frames > 10 && frames < 100, frames + " frames");
+    }
+
+    @Test
+    void followedLinesAreSentAtOnce() throws IOException {
+        assertEquals(100, frames(100, true, Since.RELEASE));
+    }
+
+    @Test
+    void anOlderLeaderGetsOneLineInEachFrame() throws IOException {
+        assertEquals(100, frames(100, false, 12));
+    }
+
+    /// Returns the number of frames for this many lines, which must all arrive in their order.
+    private static int frames(int count, boolean followed, int release) throws IOException {
+        Recording link = new Recording(release, new ArrayList<>());
+        List<String> lines = IntStream.range(0, count).mapToObj(number -> number + "\n").toList();
+        try (LogBatch batch = new LogBatch(followed, some -> LogBatch.send(link, some))) {
+            for (String line : lines) {
+                batch.put(LogFrame.of(LogFrame.STDOUT, line));
+            }
+        }
+        List<String> received = new ArrayList<>();
+        for (byte[] frame : link.frames) {
+            LogBatch.parse(frame).forEach(
+                    line -> received.add(new String(line.line(), StandardCharsets.UTF_8)));
+        }
+        assertEquals(lines, received);
+        return link.frames.size();
+    }
+}
