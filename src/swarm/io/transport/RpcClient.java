@@ -55,37 +55,42 @@ public final class RpcClient implements AutoCloseable {
     /// Sends a request to the manager at an address, and waits `replyMs` for its reply. A long body
     /// is received while the caller reads it, which is possible once.
     public RpcOutcome ask(String addr, RpcRequest request, long replyMs) {
-        boolean asked = false;
+        Optional<Link> idle = links.take(addr);
+        Link link;
         try {
-            Optional<Link> idle = links.take(addr);
-            if (idle.isPresent()) {
-                asked = true;
-                try {
-                    return new RpcOutcome.Replied(ask(addr, idle.get(), request, replyMs));
-                } catch (EOFException | SocketException ended) {
-                    idle.get().close();
-                }
+            link = idle.isPresent() ? idle.get() : links.dial(addr);
+        } catch (IOException unreachable) {
+            return new RpcOutcome.NotSent();
+        }
+        try {
+            Answered call = send(addr, link, idle.isPresent(), request, replyMs);
+            Runnable keep = () -> links.keep(addr, call.link);
+            if (call.reply instanceof RpcReply.ResultInParts(ApiResponse head)) {
+                return new RpcOutcome.Replied(
+                        new RpcReply.Result(head.with(ReplyFrames.body(call.link, keep))));
             }
-            Link link = links.dial(addr);
-            asked = true;
-            return new RpcOutcome.Replied(ask(addr, link, request, replyMs));
+            keep.run();
+            return new RpcOutcome.Replied(call.reply);
         } catch (IOException lost) {
-            return asked ? new RpcOutcome.Unanswered() : new RpcOutcome.NotSent();
+            return new RpcOutcome.Unanswered();
         }
     }
 
-    private RpcReply ask(String addr, Link link, RpcRequest request, long replyMs)
+    /// A reply, and the link on which it came.
+    private record Answered(Link link, RpcReply reply) { }
+
+    /// Sends a request, and again on a new link if a `kept` one has ended. Closes a link that
+    /// fails.
+    private Answered send(String addr, Link link, boolean kept, RpcRequest request, long replyMs)
             throws IOException {
         try {
-            RpcReply reply = ask(link, request, replyMs);
-            if (reply instanceof RpcReply.ResultInParts(ApiResponse head)) {
-                return new RpcReply.Result(
-                        head.with(ReplyFrames.body(link, () -> links.keep(addr, link))));
-            }
-            links.keep(addr, link);
-            return reply;
+            return new Answered(link, ask(link, request, replyMs));
         } catch (IOException failed) {
             link.close();
+            boolean ended = failed instanceof EOFException || failed instanceof SocketException;
+            if (kept && ended) {
+                return send(addr, links.dial(addr), false, request, replyMs);
+            }
             throw failed;
         }
     }
@@ -112,27 +117,66 @@ public final class RpcClient implements AutoCloseable {
         }
     }
 
-    /// Sends a request on a link of its own, and passes the link to `client` if the manager accepts
-    /// the request. Returns once the client has finished.
+    /// Sends a request that opens a stream, and passes the link to `client` if the manager accepts
+    /// it. Returns once the client has finished. The link is kept if the client has ended a
+    /// [OneWayStream] on it.
     ///
     /// @throws IOException if the client fails
-    public static RpcOutcome stream(Dialer dialer, String addr, RpcRequest request,
-            long replyMs, StreamBroker.Handler client) throws IOException {
-        boolean begun = false;
-        try (Link link = dialer.dial(addr, Protocol.ASK, Dialer.CONNECT_MS)) {
-            RpcReply reply = ask(link, request, replyMs);
-            if (reply.done()) {
-                begun = true;
-                link.expectHeartbeats();
-                client.handle(link);
-            }
-            return new RpcOutcome.Replied(reply);
-        } catch (IOException e) {
-            if (begun) {
-                throw e;
-            }
+    public RpcOutcome stream(String addr, RpcRequest request, long replyMs,
+            StreamBroker.Handler client) throws IOException {
+        Answered call;
+        try {
+            call = open(addr, request, replyMs);
+        } catch (IOException lost) {
             return new RpcOutcome.Unanswered();
         }
+        serve(addr, call, link -> {
+            link.expectHeartbeats();
+            client.handle(link);
+        });
+        return new RpcOutcome.Replied(call.reply);
+    }
+
+    /// Like `stream`, for a stream that this node serves.
+    ///
+    /// @throws IOException also if the manager does not reply
+    void deliver(String addr, RpcRequest request, long replyMs, StreamBroker.Handler source)
+            throws IOException {
+        serve(addr, open(addr, request, replyMs), link -> {
+            link.sendHeartbeats();
+            source.handle(link);
+        });
+    }
+
+    private Answered open(String addr, RpcRequest request, long replyMs) throws IOException {
+        Optional<Link> idle = links.take(addr);
+        if (idle.isPresent() && OneWayStream.keeps(idle.get())) {
+            return send(addr, idle.get(), true, request, replyMs);
+        }
+        idle.ifPresent(link -> links.keep(addr, link));
+        return send(addr, links.dial(addr), false, request, replyMs);
+    }
+
+    private void serve(String addr, Answered call, StreamBroker.Handler handler)
+            throws IOException {
+        boolean reusable = false;
+        try {
+            if (call.reply.done()) {
+                handler.handle(call.link);
+            }
+            reusable = call.reply.done() && !call.link.hasStream();
+        } finally {
+            if (reusable) {
+                links.keep(addr, call.link);
+            } else {
+                call.link.close();
+            }
+        }
+    }
+
+    /// Closes the links that are idle now.
+    void closeIdle() {
+        links.keepOnly(List.of());
     }
 
     /// Opens links to these addresses in the background, so that the next

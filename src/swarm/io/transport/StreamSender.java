@@ -2,25 +2,33 @@ package swarm.io.transport;
 
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import swarm.core.protocol.RpcRequest;
 import swarm.io.wire.Dialer;
-import swarm.io.wire.Link;
-import swarm.io.wire.Protocol;
 import swarm.runtime.EventLog;
 import swarm.runtime.Journal;
 import swarm.runtime.Time;
 
 /// Delivers the streams that a manager's [StreamBroker] has requested from this node.
 ///
-/// Threads: one for each stream, and one that interrupts it when the manager closes the link.
+/// Threads: one for each stream, and one that interrupts it when the manager closes the link. One
+/// more closes the kept links.
 public final class StreamSender implements AutoCloseable {
+    /// How long a link is kept for the next output at most. A user who reads logs soon reads more,
+    /// but a leader should not have a second link to each node for ever.
+    private static final long KEPT_MS = 300_000;
+
     private final Supplier<Dialer> dialer;
+    private final RpcClient rpc;
+    /// Whether a thread waits to close the kept links.
+    private final AtomicBoolean closesLater = new AtomicBoolean();
     private final EventLog log;
     private final ExecutorService threads = Time.threads("stream-");
 
     public StreamSender(Supplier<Dialer> dialer, EventLog log) {
         this.dialer = dialer;
+        this.rpc = new RpcClient(dialer);
         this.log = log;
     }
 
@@ -42,15 +50,30 @@ public final class StreamSender implements AutoCloseable {
         });
     }
 
+    /// Like `deliver`, for a manager that reads a [OneWayStream]. The link is kept for a while,
+    /// and the caller's thread may be used to wait for that.
+    public void deliverAndKeep(String addr, String stream, StreamBroker.Handler source) {
+        connect(addr, stream, link -> {
+            Thread copying = Thread.currentThread();
+            OneWayStream output = OneWayStream.begin(link, copying::interrupt);
+            source.handle(link);
+            if (!copying.isInterrupted()) {
+                output.end();
+            }
+        });
+        if (!closesLater.getAndSet(true)) {
+            Time.pause(KEPT_MS);
+            closesLater.set(false);
+            rpc.closeIdle();
+        }
+    }
+
     /// Connects to the manager that has requested the stream. The handler may read and write.
     /// Returns false if the stream has failed.
     public boolean connect(String addr, String stream, StreamBroker.Handler handler) {
-        try (Link link = dialer.get().dial(addr, Protocol.ASK, Dialer.CONNECT_MS)) {
-            long replyMs = link.timeouts().requestMs();
-            if (RpcClient.ask(link, new RpcRequest.DeliverStream(stream), replyMs).done()) {
-                link.sendHeartbeats();
-                handler.handle(link);
-            }
+        try {
+            rpc.deliver(addr, new RpcRequest.DeliverStream(stream),
+                    dialer.get().timeouts().requestMs(), handler);
             return true;
         } catch (IOException e) {
             // This is also how a stream ends whose client has left.
@@ -63,5 +86,6 @@ public final class StreamSender implements AutoCloseable {
     @Override public void close() {
         threads.shutdownNow();
         threads.close();
+        rpc.close();
     }
 }

@@ -10,7 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import swarm.ca.NodeSubject;
@@ -28,6 +28,7 @@ import swarm.runtime.Time;
 /// A stream may be silent for days, and TCP needs minutes to notice a lost host while data is on
 /// its way. The end that serves a stream therefore sends heartbeats until its goodbye. The other
 /// end sends none: bytes that are unread at a close reset the connection, with the stream's end.
+/// A link is closed after its stream, unless both ends call `endStream`.
 ///
 /// Threads: any thread may send, one thread at a time may receive. Any thread may close the link;
 /// `send` and `receive` then fail with an IOException.
@@ -54,9 +55,11 @@ public final class Link implements FrameChannel {
     private final FrameReader in;
     /// Guarded by its own lock, which is never needed to close the link.
     private final OutputStream out;
-    /// Whether this end has sent its goodbye. Guarded by `out`.
-    private boolean ended;
-    private final AtomicBoolean sendsHeartbeats = new AtomicBoolean();
+    /// The thread that sends the heartbeats of the present stream; empty from its goodbye on.
+    private final AtomicReference<Optional<Thread>> heartbeats =
+            new AtomicReference<>(Optional.empty());
+    /// Set when heartbeats are sent or expected, and cleared by `endStream`.
+    private volatile boolean hasStream;
     /// The time at which reads end, whatever timeout the receiver uses, in monotonic ms.
     /// Set by the port before the link is used.
     private volatile long endsAt = NEVER;
@@ -130,7 +133,9 @@ public final class Link implements FrameChannel {
                 for (byte[] frame : frames) {
                     out.write(head(frame.length));
                     out.write(frame);
-                    ended |= frame.length == 0;
+                    if (frame.length == 0) {
+                        heartbeats.set(Optional.empty());
+                    }
                 }
                 out.flush();
             } catch (IOException e) {
@@ -146,25 +151,27 @@ public final class Link implements FrameChannel {
 
     /// Sends heartbeats from now on, until the goodbye or the end of the link.
     public void sendHeartbeats() {
-        if (sendsHeartbeats.getAndSet(true)) {
-            return;
-        }
-        Thread.ofVirtual().name("heartbeats").start(() -> {
+        hasStream = true;
+        Thread thread = Thread.ofVirtual().name("heartbeats").unstarted(() -> {
             do {
                 Time.pause(HEARTBEAT_MS);
             } while (sendHeartbeat());
         });
+        if (heartbeats.getAndUpdate(now -> now.or(() -> Optional.of(thread))).isEmpty()) {
+            thread.start();
+        }
     }
 
     /// Returns whether more may follow. A failure is left to the threads that use the link.
     private boolean sendHeartbeat() {
         synchronized (out) {
             try {
-                if (!ended) {
+                boolean due = heartbeats.get().equals(Optional.of(Thread.currentThread()));
+                if (due) {
                     out.write(head(FrameReader.HEARTBEAT));
                     out.flush();
                 }
-                return !ended;
+                return due;
             } catch (IOException closed) {
                 return false;
             }
@@ -175,6 +182,18 @@ public final class Link implements FrameChannel {
     public void expectHeartbeats() {
         in.allowHeartbeats();
         plain.limitSilence(timeouts.streamMs());
+        hasStream = true;
+    }
+
+    /// Whether a stream has begun on this link, and was not ended with `endStream`.
+    public boolean hasStream() {
+        return hasStream;
+    }
+
+    /// Notes that both ends have sent their goodbye. The link may be silent from now on.
+    public void endStream() {
+        plain.limitSilence(0);
+        hasStream = false;
     }
 
     private void checkLength(byte[] frame) throws IOException {

@@ -7,13 +7,9 @@ import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
-import swarm.core.protocol.RpcRequest;
 import swarm.core.store.View;
 import swarm.io.transport.LinkStream;
-import swarm.io.transport.RpcClient;
-import swarm.io.transport.RpcOutcome;
 import swarm.io.transport.StreamBroker;
-import swarm.io.wire.Dialer;
 import swarm.io.wire.Link;
 import swarm.runtime.Time;
 
@@ -40,16 +36,6 @@ public record ContainerForwarder(StreamBroker streams) {
 
     private static String name(View view, NodeId node) {
         return view.node(node).map(row -> row.description().hostname()).orElse(node.text());
-    }
-
-    /// Asks the leader for a link to the node, and passes it to `client`. The leader's reply has
-    /// status 200 once the client has finished.
-    ///
-    /// @throws IOException if the client fails
-    public static RpcOutcome through(Dialer dialer, String leader, NodeId node,
-            StreamBroker.Handler client) throws IOException {
-        return RpcClient.stream(dialer, leader, new RpcRequest.ReachContainer(node),
-                4 * dialer.timeouts().requestMs(), client);
     }
 
     /// Returns the client for another manager, which has asked on this link.

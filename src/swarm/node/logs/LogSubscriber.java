@@ -2,12 +2,13 @@ package swarm.node.logs;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.concurrent.atomic.AtomicBoolean;
 import swarm.core.api.Route;
 import swarm.core.protocol.RpcRequest;
+import swarm.io.transport.OneWayStream;
 import swarm.io.transport.RpcClient;
 import swarm.io.transport.RpcOutcome;
 import swarm.io.transport.StreamBroker;
-import swarm.io.wire.Dialer;
 import swarm.io.wire.Link;
 
 /// The receiver of tasks' output: a client of this daemon's socket, or another manager on
@@ -27,24 +28,32 @@ public interface LogSubscriber {
     ///
     /// @return the outcome, whose reply has status 200 if everything was passed on
     /// @throws IOException if the stream is cut short
-    default RpcOutcome relay(Dialer dialer, String leader, Route.LogTarget target,
-            long replyMs) throws IOException {
-        RpcRequest request = new RpcRequest.SubscribeLogs(target);
-        return RpcClient.stream(dialer, leader, request, replyMs, link -> {
-            OutputStream out = begin(link::close);
-            for (byte[] bytes = link.receive(); bytes.length > 0; bytes = link.receive()) {
+    default RpcOutcome relay(RpcClient rpc, String leader, Route.LogTarget target, long replyMs)
+            throws IOException {
+        return rpc.stream(leader, new RpcRequest.SubscribeLogs(target), replyMs, link -> {
+            // A client that leaves after the end must not close a link that another one uses.
+            AtomicBoolean ended = new AtomicBoolean();
+            OutputStream out = begin(() -> {
+                if (!ended.getAndSet(true)) {
+                    link.close();
+                }
+            });
+            OneWayStream.receive(link, bytes -> {
                 out.write(bytes);
                 out.flush();
+            });
+            if (!ended.getAndSet(true)) {
+                OneWayStream.confirm(link);
             }
             out.close();
         });
     }
 
-    /// Returns a subscriber for a manager that does not lead. The link is used for nothing else.
+    /// Returns a subscriber for a manager that does not lead, and has asked on this link.
     static LogSubscriber at(Link link) {
         return left -> {
             StreamBroker.accept(link);
-            StreamBroker.onClose(link, left);
+            OneWayStream stream = OneWayStream.begin(link, left);
             return new OutputStream() {
                 @Override public void write(int b) throws IOException {
                     link.send(new byte[] {(byte) b});
@@ -55,7 +64,7 @@ public interface LogSubscriber {
                 }
 
                 @Override public void close() throws IOException {
-                    link.goodbye();
+                    stream.end();
                 }
             };
         };

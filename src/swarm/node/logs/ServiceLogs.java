@@ -26,6 +26,7 @@ import swarm.core.model.Task;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.store.View;
 import swarm.io.engine.LogFrame;
+import swarm.io.transport.OneWayStream;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Link;
 import swarm.runtime.IoConsumer;
@@ -223,9 +224,8 @@ public final class ServiceLogs implements AutoCloseable {
     }
 
     private static void receive(Link link, IoConsumer<List<LogFrame>> sink) throws IOException {
-        for (byte[] frame = link.receive(); frame.length > 0; frame = link.receive()) {
-            sink.accept(LogBatch.parse(frame));
-        }
+        OneWayStream.receive(link, frame -> sink.accept(LogBatch.parse(frame)));
+        OneWayStream.confirm(link);
     }
 
     /// Returns swarmkit's message (manager/logbroker).

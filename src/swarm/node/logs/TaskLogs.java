@@ -41,7 +41,7 @@ public final class TaskLogs {
 
     /// Delivers the requested output, on separate threads.
     public void publish(AgentMessage.SubscribeLogs request) {
-        streams.execute(() -> streams.deliver(request.addr(), request.stream(), link ->
+        streams.execute(() -> streams.deliverAndKeep(request.addr(), request.stream(), link ->
                 copy(request.tasks(), request.options(), lines -> LogBatch.send(link, lines))));
     }
 

@@ -27,7 +27,6 @@ import swarm.io.transport.RpcClient;
 import swarm.io.transport.RpcOutcome;
 import swarm.io.transport.StreamBroker;
 import swarm.json.Json;
-import swarm.node.exec.ContainerForwarder;
 import swarm.node.logs.LogSubscriber;
 import swarm.node.membership.Credentials;
 import swarm.node.membership.LocalNode;
@@ -178,15 +177,15 @@ public final class LeaderRouter implements AutoCloseable {
     /// Sends a client the output of tasks. Returns status 200, or the error.
     public ApiResponse logs(Route.LogTarget target, LogSubscriber client) throws IOException {
         return askLeader((part, _) -> part.logs(target, client), (leader, replyMs) ->
-                client.relay(credentials.dialer(), leader, target, replyMs),
+                client.relay(rpc, leader, target, replyMs),
                 new ProxiedRequest("", false));
     }
 
     /// Passes a link to a node's containers to a client. Returns status 200, or the error.
     public ApiResponse reachContainer(NodeId node, StreamBroker.Handler client) throws IOException {
         return askLeader((part, _) -> part.reachContainer(node, self.state().node(), client),
-                (leader, _) -> ContainerForwarder.through(credentials.dialer(), leader, node,
-                client), new ProxiedRequest("", false));
+                (leader, _) -> rpc.stream(leader, new RpcRequest.ReachContainer(node),
+                        4 * self.timeouts().requestMs(), client), new ProxiedRequest("", false));
     }
 
     /// Returns the number of other managers that accept a connection. Their node records are not

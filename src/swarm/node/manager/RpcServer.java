@@ -53,10 +53,13 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
             for (byte[] frame = link.receive(); frame.length > 0; frame = link.receive()) {
                 RpcRequest request = RpcRequest.of(frame);
                 RpcReply reply = answer(link, request);
-                if (opensStream(request) && reply.done() || manager.stopped()) {
+                boolean streamed = opensStream(request) && reply.done();
+                if (streamed && link.hasStream() || manager.stopped()) {
                     return;
                 }
-                ReplyFrames.send(link, reply);
+                if (!streamed) {
+                    ReplyFrames.send(link, reply);
+                }
             }
         } catch (JsonException | MalformedException e) {
             throw new IOException("a question from " + link.remoteAddress() + " cannot be read: "
