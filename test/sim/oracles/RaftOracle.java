@@ -215,9 +215,9 @@ public final class RaftOracle {
         return majorityOfAny(node, id -> node.id.equals(votes.get(id)));
     }
 
-    /// Records what is committed when a read arrives. The read must not return less.
+    /// Records what is committed when a read first arrives. The read must not return less.
     public void beforeRead(long token) {
-        committedAtRead.put(token, commitIndex());
+        committedAtRead.putIfAbsent(token, commitIndex());
     }
 
     public void beforeAnswer(SimNode node, long token, long index) {

@@ -10,7 +10,9 @@ import sim.SimNode;
 import sim.oracles.Linearizable;
 import sim.oracles.Operation;
 import swarm.core.raft.MemberId;
+import swarm.core.raft.Raft;
 import swarm.core.raft.RaftInput;
+import swarm.core.raft.Witness;
 
 /// Clients that read and write registers, each one operation at a time. A client calls the node
 /// that answered last, follows hints to the leader, and calls any other node after a timeout.
@@ -113,17 +115,34 @@ public final class RegisterClients {
     private void send(Attempts a, MemberId node, int attempt) {
         long token = world.nextToken();
         Operation o = a.operation;
-        RaftInput.Request request;
         if (o.isWrite()) {
             byte[] command = new Replica.Command(o.client, a.number, o.key).encode();
-            request = new RaftInput.Propose(token, command);
-        } else {
-            keyOfRead.put(token, o.key);
-            request = new RaftInput.ReadIndex(token);
+            ask(a, node, attempt, new RaftInput.Propose(token, command));
+            return;
         }
+        keyOfRead.put(token, o.key);
+        Optional<Raft> follower = world.find(node).filter(SimNode::running).flatMap(SimNode::raft)
+                .filter(raft -> !raft.isLeader() && raft.leader().isPresent());
+        if (follower.isEmpty()) {
+            ask(a, node, attempt, new RaftInput.ReadIndex(token));
+            return;
+        }
+        // The follower forwards the read as its witness.
+        world.oracle.beforeRead(token);
+        MemberId leader = follower.get().leader().orElseThrow();
+        RaftInput.Request read = new RaftInput.ReadIndex(token,
+                Optional.of(new Witness(node, follower.get().term())));
+        world.time.schedule(world.network.delayUs(), () -> ask(a, leader, attempt, read));
+    }
+
+    private void ask(Attempts a, MemberId node, int attempt, RaftInput.Request request) {
         world.find(node).ifPresent(n -> n.ask(request, new SimNode.ReplyHandler() {
             @Override public void done(long value) {
-                answeredLast.put(o.client - 1, node);
+                boolean forwarded = request instanceof RaftInput.ReadIndex read
+                        && read.witness().isPresent();
+                if (!forwarded) {
+                    answeredLast.put(a.operation.client - 1, node);
+                }
                 world.time.schedule(world.network.delayUs(), () -> onAnswer(a, value));
             }
 

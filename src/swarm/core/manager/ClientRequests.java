@@ -10,7 +10,9 @@ import java.util.function.LongFunction;
 import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.raft.Raft;
+import swarm.core.raft.RaftInput;
 import swarm.core.raft.RaftOutput;
+import swarm.core.raft.Witness;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
 
@@ -33,7 +35,7 @@ final class ClientRequests {
     private long lastNumber;
 
     /// A client's read. `number` is the token of its request to raft. It fails at `giveUpAt`.
-    private record PendingRead(long number, long token, long giveUpAt) { }
+    private record PendingRead(long number, long token, long giveUpAt, Optional<Witness> witness) { }
 
     ClientRequests(Raft raft, QuorumMonitor quorum, Releases releases,
             Consumer<ManagerOutput> outputs) {
@@ -51,7 +53,7 @@ final class ClientRequests {
     void add(ManagerInput.Read read, long now) {
         long number = nextNumber();
         parkedReads.put(number, new PendingRead(number, read.token(),
-                Math.min(now + raft.timeouts().leaderMs(), read.deadline())));
+                Math.min(now + raft.timeouts().leaderMs(), read.deadline()), read.witness()));
     }
 
     /// Adds a leadership transfer. Returns the number of its request to raft.
@@ -70,14 +72,14 @@ final class ClientRequests {
         return writes;
     }
 
-    /// Returns the numbers of the reads for which a leader must request a read index now.
-    List<Long> readsToAsk() {
-        List<Long> numbers = new ArrayList<>();
+    /// Returns the requests for a read index that a leader must make now.
+    List<RaftInput.ReadIndex> readsToAsk() {
+        List<RaftInput.ReadIndex> requests = new ArrayList<>();
         for (PendingRead read : parkedReads.takeAll()) {
             askedReads.put(read.number(), read);
-            numbers.add(read.number());
+            requests.add(new RaftInput.ReadIndex(read.number(), read.witness()));
         }
-        return numbers;
+        return requests;
     }
 
     /// Answers a read from the committed view, because raft has confirmed its read index.

@@ -18,6 +18,7 @@ import swarm.core.raft.RaftConfig;
 import swarm.core.raft.RaftInput;
 import swarm.core.raft.RaftOutput;
 import swarm.core.raft.RecoveredState;
+import swarm.core.raft.Witness;
 import swarm.core.store.Moment;
 import swarm.core.store.Outcome;
 import swarm.core.store.Store;
@@ -51,6 +52,9 @@ public final class Manager {
             this(node, member, Long.MAX_VALUE);
         }
     }
+
+    /// The leader's address, and this manager as the witness of reads that have arrived by now.
+    public record Redirect(String addr, Witness witness) { }
 
     private final Self self;
     private final Raft raft;
@@ -204,6 +208,13 @@ public final class Manager {
         return raft.leader().isPresent();
     }
 
+    /// Returns where this manager redirects reads; empty unless it follows a leader that it knows.
+    public Optional<Redirect> redirect() {
+        String addr = raft.isLeader() ? "" : quorum.leaderAddr(committed);
+        return addr.isEmpty() ? Optional.empty()
+                : Optional.of(new Redirect(addr, new Witness(self.member(), raft.term())));
+    }
+
     /// Returns raft's members as this manager knows them: the voters and the learners.
     public Configuration configuration() {
         return raft.configuration();
@@ -271,7 +282,7 @@ public final class Manager {
     }
 
     private void lead(Leadership leadership, Moment moment) {
-        clients.readsToAsk().forEach(number -> toRaft(moment, new RaftInput.ReadIndex(number)));
+        clients.readsToAsk().forEach(read -> toRaft(moment, read));
         leadership.propose(clients.writes(), moment);
         clients.onCommitted(committed, raft.term());
         leadership.memberChange(self.member(), committed, moment.nowMs()).ifPresent(change ->

@@ -7,6 +7,7 @@ import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.MemberId;
 import swarm.core.raft.RaftInput;
 import swarm.core.raft.SnapshotMeta;
+import swarm.core.raft.Witness;
 import swarm.core.store.View;
 
 /// The inputs of a manager. A token identifies a waiting client; the caller of `step` chooses it.
@@ -32,8 +33,13 @@ public sealed interface ManagerInput {
             implements ManagerInput { }
 
     /// A client's read. The view that answers it contains every write acknowledged before the read
-    /// arrived. `deadline` is the same as for a write.
-    record Read(long token, long deadline) implements ManagerInput { }
+    /// arrived. `deadline` is the same as for a write. A follower that has forwarded it may be its
+    /// witness.
+    record Read(long token, long deadline, Optional<Witness> witness) implements ManagerInput {
+        public Read(long token, long deadline) {
+            this(token, deadline, Optional.empty());
+        }
+    }
 
     /// A client's read of this manager's own state, which may be out of date. It is answered at
     /// once, together with the status of the quorum.

@@ -357,14 +357,25 @@ final class Leader implements Role {
 
     /// Queues a read. It is answered when a majority has replied to a heartbeat sent after the read
     /// arrived, which proves that this server was still the leader. Reads that arrive during a
-    /// heartbeat round share the next one. (Raft §8, Ongaro §6.4)
+    /// heartbeat round share the next one. A [Witness] may save the round. (Raft §8, Ongaro §6.4)
     private void read(RaftInput.ReadIndex request) {
+        if (hasCommittedInTerm() && request.witness().filter(this::confirms).isPresent()) {
+            state.out(new RaftOutput.ReadReady(request.token(), state.commitIndex()));
+            return;
+        }
         if (reads.size() >= READS_MAX) {
             state.refuse(request, new RaftOutput.Busy("too many reads wait"));
             return;
         }
         reads.add(new Read(request, round + 1));
         answerReads();
+    }
+
+    /// Whether the witness and this server are a majority in this term.
+    private boolean confirms(Witness witness) {
+        long agreeing = voters().stream()
+                .filter(voter -> isSelf(voter) || voter.equals(witness.member())).count();
+        return witness.term() == state.term() && agreeing >= Quorum.size(voters());
     }
 
     private void answerReads() {

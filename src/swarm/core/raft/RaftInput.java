@@ -52,7 +52,12 @@ public sealed interface RaftInput {
     record Propose(long token, byte[] command) implements Request {}
 
     /// Requests the index at which a read that starts now is up to date. (Ongaro §6.4)
-    record ReadIndex(long token) implements Request {}
+    /// With a witness, the read has started at that follower.
+    record ReadIndex(long token, Optional<Witness> witness) implements Request {
+        public ReadIndex(long token) {
+            this(token, Optional.empty());
+        }
+    }
 
     /// Change the members, one at a time. (Ongaro §4.1)
     record ChangeConfiguration(long token, Configuration.Change change) implements Request {}

@@ -64,6 +64,38 @@ public final class DissertationTest {
             assertEquals(List.of(1L, 2L), TestServer.committed(outputs));
         }
 
+        @Test void aReadWithAWitnessOfTheTermNeedsNoHeartbeat() {
+            List<RaftOutput> outputs = leader().step(witnessed(2, 2));
+            assertEquals(List.of(7L), readyReads(outputs));
+            assertTrue(TestServer.messages(Message.Heartbeat.class, outputs).isEmpty());
+        }
+
+        @Test void aWitnessOfAnotherTermOrWithoutAVoteProvesNothing() {
+            assertTrue(readyReads(leader().step(witnessed(2, 3))).isEmpty());
+            assertTrue(readyReads(leader().step(witnessed(4, 2))).isEmpty());
+            assertTrue(readyReads(leader().step(witnessed(1, 2))).isEmpty());
+        }
+
+        @Test void aWitnessDoesNotReplaceAnEntryOfTheTerm() {
+            TestServer server = new TestServer(TestServer.log(3, 1, 1));
+            server.lead(2);
+            assertTrue(readyReads(server.step(witnessed(2, 2))).isEmpty());
+        }
+
+        @Test void oneWitnessIsNoMajorityOfFive() {
+            TestServer server = new TestServer(TestServer.log(5, 1, 1));
+            server.lead(2, 3);
+            server.receive(2, new Message.AppendAccepted(2, 1, 2));
+            assertEquals(List.of(1L, 2L), TestServer.committed(
+                    server.receive(3, new Message.AppendAccepted(2, 2, 2))));
+            assertTrue(readyReads(server.step(witnessed(2, 2))).isEmpty());
+        }
+
+        private static RaftInput witnessed(long member, long term) {
+            return new RaftInput.ReadIndex(7,
+                    Optional.of(new Witness(TestServer.id(member), term)));
+        }
+
         /// Reads that arrive during a heartbeat round share the next one.
         @Test void readsShareHeartbeats() {
             TestServer server = leader();
