@@ -224,7 +224,7 @@ public final class SimRpc {
                         reply);
             case RpcRequest.UpdateContainers update ->
                 write(at, NetworkAttachments.update(caller.node, update.statuses()), reply);
-            case RpcRequest.Forward(String requestId, ApiRequest forwarded) -> {
+            case RpcRequest.Forward(String requestId, ApiRequest forwarded, long _, long _) -> {
                 if (ApiRouter.route(forwarded, VERSION) instanceof Route.Swarm route) {
                     handle(at, requestId, route, deadlineMs(at),
                             answer -> reply.accept(RpcDecision.reply(answer)));
