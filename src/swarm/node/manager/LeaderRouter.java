@@ -13,6 +13,7 @@ import swarm.core.api.Messages;
 import swarm.core.api.NodeUpdate;
 import swarm.core.api.Route;
 import swarm.core.links.LeaderSearch;
+import swarm.core.manager.Manager;
 import swarm.core.manager.ManagerOutput;
 import swarm.core.model.Ids;
 import swarm.core.model.NodeId;
@@ -73,9 +74,27 @@ public final class LeaderRouter implements AutoCloseable {
 
     private ApiResponse answer(ApiRequest request, Route.Swarm route, ProxiedRequest proxied)
             throws IOException {
-        return askLeader((part, deadline) -> part.handle(proxied.id(), route, deadline),
-                (leader, replyMs) -> forward(leader,
-                        new RpcRequest.Forward(proxied.id(), request), replyMs), proxied);
+        return askLeader((part, deadline) -> handle(part, proxied.id(), route, deadline),
+                (leader, replyMs) -> forward(leader, forwarded(proxied.id(), request), replyMs),
+                proxied);
+    }
+
+    /// Has this node's manager handle a request. A read that it would only redirect does not wake
+    /// its thread.
+    private static ManagerOutput.Reply handle(LocalManager own, String requestId,
+            Route.Swarm route, long deadline) {
+        Optional<Manager.Redirect> redirect = own.loop().redirect();
+        return route instanceof Route.Read && redirect.isPresent()
+                ? new ManagerOutput.NotLeader(0, redirect.get().addr())
+                : own.handle(requestId, route, deadline);
+    }
+
+    /// Returns a client's request for the leader, with this manager as its witness if possible.
+    private RpcRequest.Forward forwarded(String requestId, ApiRequest request) {
+        return current.get().flatMap(own -> own.loop().redirect()).map(Manager.Redirect::witness)
+                .map(witness -> new RpcRequest.Forward(requestId, request,
+                        witness.member().number(), witness.term()))
+                .orElseGet(() -> new RpcRequest.Forward(requestId, request));
     }
 
     /// Waits until the leader has answered a read, for `ms` at most. To hear a leader is not

@@ -75,11 +75,11 @@ final class ManagerLoop implements AutoCloseable {
 
     /// The committed state, raft's members according to the log, whether a leader is known and
     /// is this manager, why the disk has no room for the log or soon will have none, whether the
-    /// manager stands still for that reason, and whether the log has diverged. The last two are
-    /// [Manager#ledTerm] and [Manager#timeouts].
+    /// manager stands still for that reason, and whether the log has diverged. The last three
+    /// are [Manager#ledTerm], [Manager#timeouts] and [Manager#redirect].
     record Status(View view, Configuration members, boolean hearsLeader, boolean leads,
             Optional<String> shortage, boolean stalled, boolean diverged, long ledTerm,
-            NodeTimeouts timeouts) { }
+            NodeTimeouts timeouts, Optional<Manager.Redirect> redirect) { }
 
     ManagerLoop(Manager manager, Wal wal, Mailbox<ManagerInput> mailbox, Context around) {
         this.manager = manager;
@@ -120,6 +120,11 @@ final class ManagerLoop implements AutoCloseable {
         return status;
     }
 
+    /// Returns [Manager#redirect] as of now. Empty during a round, which may have changed the term.
+    Optional<Manager.Redirect> redirect() {
+        return roundSince == Deadline.NEVER && running() ? status.redirect() : Optional.empty();
+    }
+
     /// Whether the thread has long been in one round, so that its status may be out of date.
     boolean stuck() {
         return roundSince < Time.now() - status.timeouts().leaderMs();
@@ -141,7 +146,7 @@ final class ManagerLoop implements AutoCloseable {
     private Status currentStatus() {
         return new Status(manager.committed(), manager.configuration(), manager.hearsLeader(),
                 manager.isLeading(), wal.outOfSpace(), wal.dirty(), manager.hasDiverged(),
-                manager.ledTerm(), manager.timeouts());
+                manager.ledTerm(), manager.timeouts(), manager.redirect());
     }
 
     KnownNodes known() {

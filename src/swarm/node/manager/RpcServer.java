@@ -24,6 +24,8 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
+import swarm.core.raft.MemberId;
+import swarm.core.raft.Witness;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
 import swarm.io.transport.ReplyFrames;
@@ -221,6 +223,8 @@ record RpcServer(LocalManager manager, StreamBroker streams, Credentials credent
     private RpcReply handle(RpcRequest.Forward forward) {
         return switch (ApiRouter.route(forward.request())) {
             case Route.Refused refused -> new RpcReply.Result(refused.answer());
+            case Route.Read read when forward.term() > 0 -> RpcDecision.reply(manager.answer(read,
+                    new Witness(new MemberId(forward.raftId()), forward.term())));
             case Route.Swarm asked -> RpcDecision.reply(manager.handle(forward.requestId(), asked,
                     manager.deadline()));
             case Route.Backup backup -> RpcDecision.reply(manager.handle(forward.requestId(),
