@@ -266,8 +266,17 @@ final class Leadership {
 
     /// Returns the change of raft's members to request now, if one is due.
     Optional<Configuration.Change> memberChange(MemberId self, View committed, long now) {
-        return members.next(committed, new MemberReconciler.RaftMembers(self, raft.configuration(),
-                raft.peers(), raft.commitIndex(), now), raft.electionTimeoutMs());
+        return members.next(committed, raftMembers(self, now), raft.electionTimeoutMs());
+    }
+
+    /// Takes a message of another member, after raft has.
+    void onMember(MemberId self, long now) {
+        members.onMessage(() -> raftMembers(self, now));
+    }
+
+    private MemberReconciler.RaftMembers raftMembers(MemberId self, long now) {
+        return new MemberReconciler.RaftMembers(self, raft.configuration(), raft.peers(),
+                raft.commitIndex(), now);
     }
 
     /// Sends the agents what the committed view has for them.

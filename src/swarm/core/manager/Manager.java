@@ -330,6 +330,9 @@ public final class Manager {
         raft.step(moment.nowMs(), input).forEach(output -> onRaft(moment, output));
         quorum.afterStep(moment);
         applyCommitted(moment);
+        if (input instanceof RaftInput.Received) {
+            leading.ifPresent(leadership -> leadership.onMember(self.member(), moment.nowMs()));
+        }
     }
 
     private void onRaft(Moment moment, RaftOutput output) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import swarm.core.model.Node;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.MemberId;
@@ -75,6 +76,13 @@ final class MemberReconciler implements ControlLoop {
         nextMs = Long.MIN_VALUE;
     }
 
+    /// Takes a message of a member. A change that has waited for it is due at once.
+    void onMessage(Supplier<RaftMembers> raftMembers) {
+        if (!wanted.isEmpty() && possible(raftMembers.get()).isPresent()) {
+            touch();
+        }
+    }
+
     @Override public void onEvent(StoreEvent event, View view) { }
 
     @Override public long deadline() {
@@ -107,6 +115,10 @@ final class MemberReconciler implements ControlLoop {
         if (!wanted.equals(before) || raftMembers.now() - sinceMs >= heardMs) {
             sinceMs = raftMembers.now();
         }
+        return possible(raftMembers);
+    }
+
+    private Optional<Configuration.Change> possible(RaftMembers raftMembers) {
         return wanted.stream().filter(change -> raftMembers.keepsQuorum(change, sinceMs))
                 .findFirst();
     }

@@ -103,6 +103,18 @@ final class MemberReconcilerTest {
         assertEquals(Optional.empty(), next(nodes(1, 2), learning, silent(2)));
     }
 
+    @Test void learnerVotesAsSoonAsItHasCaughtUp() {
+        Configuration learning = new Configuration(members(1), members(2));
+        next(nodes(1, 2), learning, behind(2));
+        members.onMessage(() -> new MemberReconciler.RaftMembers(new MemberId(1), learning,
+                List.of(behind(2)), COMMIT, NOW + 1));
+        assertEquals(NOW + MemberReconciler.RETRY_MS, members.deadline());
+        members.onMessage(() -> new MemberReconciler.RaftMembers(new MemberId(1), learning,
+                List.of(live(2)), COMMIT, NOW + 2));
+        assertEquals(Optional.of(new Configuration.Promote(new MemberId(2))),
+                at(NOW + 2, nodes(1, 2), learning, live(2)));
+    }
+
     @Test void oldRaftIdIsRemovedBeforeTheNewOneVotes() {
         assertEquals(remove(3), next(nodes(1, 2, 4), new Configuration(members(1, 2, 3),
                 members(4)), live(2), silent(3), live(4)));
