@@ -1,0 +1,130 @@
+package bench;
+
+import e2e.DockerSwarm;
+import e2e.Lab;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import run.Argument;
+
+/// The everyday commands ([CommandRow]) on our swarm and on Docker's, which run side by side and
+/// take turns at each command. Each of the `N` rounds has new hosts and daemons, and no command is
+/// given before it is timed: a user meets a daemon whose code is mostly cold.
+///
+/// `ONLY` is a pattern that selects rows by their names.
+final class CommandsBench {
+    private static final String FORMING = "forming five hosts";
+    private static final int FORMED = 5;
+    /// The time in which the daemons finish what their start and the first services have caused.
+    private static final Duration SETTLING = Duration.ofSeconds(10);
+
+    private final Installation installed;
+    private final Map<CommandRow, Times> found = new LinkedHashMap<>();
+    private final Times forming = new Times();
+
+    /// The times of one row, in ms.
+    private record Times(Samples ours, Samples docker) {
+        Times() {
+            this(new Samples(), new Samples());
+        }
+
+        double ratio() {
+            return ours.median() / docker.median();
+        }
+
+        String line(String name) {
+            return String.format(Locale.ROOT, "  %-34s %8.0f %8.0f %8.2f%n", name, ours.median(),
+                    docker.median(), ratio());
+        }
+    }
+
+    private CommandsBench(Installation installed) {
+        this.installed = installed;
+    }
+
+    static String run() throws IOException {
+        long rounds = new Argument("N", System.getProperty("bench.n", "")).number(1, 100, 3);
+        Argument only = new Argument("ONLY", System.getenv().getOrDefault("ONLY", ""));
+        List<CommandRow> rows =
+                CommandRow.all().stream().filter(row -> selects(only, row.name())).toList();
+        boolean forms = selects(only, FORMING);
+        if (rows.isEmpty() && !forms) {
+            only.refuse("a part of a row's name, such as logs or forming");
+        }
+        try (Installation installed = Installation.make()) {
+            CommandsBench bench = new CommandsBench(installed);
+            for (int round = 0; round < rounds && !rows.isEmpty(); round++) {
+                bench.timeOnNewHosts(rows);
+            }
+            for (int round = 0; round < rounds && forms; round++) {
+                bench.forming.ours.add(timeToForm(Optional.of(installed)));
+                bench.forming.docker.add(timeToForm(Optional.empty()));
+            }
+            return "medians in ms of " + rounds + " rounds: ours, Docker, ratio\n" + bench.table()
+                    + (forms ? "daemons that already run\n" + bench.forming.line(FORMING) : "");
+        }
+    }
+
+    private static boolean selects(Argument only, String name) {
+        return Pattern.compile(only.word()).matcher(name).find();
+    }
+
+    private static long timeToForm(Optional<Installation> ours) throws IOException {
+        try (DockerSwarm engines = DockerSwarm.unformed(FORMED - 1, DockerSwarm.USUAL_ENGINE);
+                CommandSwarm swarm = new CommandSwarm(engines, 0, ours)) {
+            swarm.start(FORMED);
+            Lab.pause(SETTLING);
+            return swarm.form(FORMED);
+        }
+    }
+
+    private void timeOnNewHosts(List<CommandRow> rows) throws IOException {
+        int hosts = CommandSwarm.MANAGERS;
+        try (DockerSwarm engines = DockerSwarm.unformed(2 * hosts - 1, DockerSwarm.USUAL_ENGINE);
+                CommandSwarm ours = new CommandSwarm(engines, 0, Optional.of(installed));
+                CommandSwarm docker = new CommandSwarm(engines, hosts, Optional.empty())) {
+            for (CommandSwarm swarm : List.of(ours, docker)) {
+                swarm.start(hosts);
+                swarm.form(hosts);
+                swarm.furnish();
+            }
+            Lab.pause(SETTLING);
+            for (CommandRow row : rows) {
+                Times times = found.computeIfAbsent(row, _ -> new Times());
+                ours.prepare(row);
+                docker.prepare(row);
+                for (int run = 0; run < row.runs(); run++) {
+                    times.ours.add(ours.time(row));
+                    times.docker.add(docker.time(row));
+                }
+            }
+        }
+    }
+
+    private String table() {
+        StringBuilder text = new StringBuilder();
+        for (CommandRow.Group group : CommandRow.Group.values()) {
+            List<CommandRow> rows = new ArrayList<>(found.keySet());
+            rows.removeIf(row -> row.group() != group);
+            if (!rows.isEmpty()) {
+                text.append(group.title).append('\n');
+                rows.forEach(row -> text.append(found.get(row).line(row.name())));
+                text.append(mean(rows));
+            }
+        }
+        return found.isEmpty() ? "" : text + "all\n" + mean(List.copyOf(found.keySet()));
+    }
+
+    private String mean(List<CommandRow> rows) {
+        double logarithm = rows.stream().mapToDouble(row -> Math.log(found.get(row).ratio()))
+                .average().orElseThrow();
+        return String.format(Locale.ROOT, "  %-52s %8.2f%n",
+                "geometric mean of " + rows.size() + " rows", Math.exp(logarithm));
+    }
+}
