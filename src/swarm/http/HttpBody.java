@@ -2,6 +2,7 @@ package swarm.http;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /// The body of one message, as a stream. It ends where the body ends, and leaves the connection at
@@ -55,6 +56,21 @@ public class HttpBody extends InputStream {
         left -= Math.max(0, count);
         ended = count < 0 || left == 0 && !chunked;
         return count;
+    }
+
+    /// Passes on each part as it arrives. The parts of a long body are larger.
+    @Override
+    public long transferTo(OutputStream out) throws IOException {
+        long total = 0;
+        byte[] part = new byte[HttpReader.SMALL_BYTES];
+        for (int count = read(part); count >= 0; count = read(part)) {
+            out.write(part, 0, count);
+            total += count;
+            if (total >= HttpReader.LARGE_BYTES && part.length < HttpReader.LARGE_BYTES) {
+                part = new byte[HttpReader.LARGE_BYTES];
+            }
+        }
+        return total;
     }
 
     /// Returns the whole body. A body longer than `max` bytes is refused with 413.

@@ -39,8 +39,14 @@ public final class HttpReader extends InputStream {
     private static final String REQUEST_LINE = "request line";
     private static final String CUT_SHORT = "connection closed in the middle of a message";
 
+    /// The usual size of the buffer, and that while more arrives than fits. Most connections only
+    /// wait, and a large body should need few system calls.
+    static final int SMALL_BYTES = 8 << 10;
+    static final int LARGE_BYTES = 64 << 10;
+
     private final InputStream source;
-    private final byte[] buffer = new byte[8 << 10];
+    /// Has one of the two sizes, by how much the last read has returned.
+    private byte[] buffer = new byte[SMALL_BYTES];
     /// The next unread byte of the buffer, and the end of the filled part.
     private int at;
     private int end;
@@ -80,6 +86,8 @@ public final class HttpReader extends InputStream {
     /// Waits for a byte without consuming it. Returns false at the end of the stream.
     boolean ready() throws IOException {
         if (at == end) {
+            int size = end < SMALL_BYTES ? SMALL_BYTES : LARGE_BYTES;
+            buffer = buffer.length == size ? buffer : new byte[size];
             int count = source.read(buffer, 0, buffer.length);
             at = 0;
             end = Math.max(count, 0);

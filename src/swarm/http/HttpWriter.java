@@ -14,6 +14,8 @@ final class HttpWriter extends OutputStream {
     private final OutputStream out;
     /// False for a client of HTTP/1.0, where the end of the connection ends the body.
     private final boolean chunked;
+    /// Holds each chunk while it is sent. A new array for each would keep the collector busy.
+    private byte[] chunk = {};
     /// True once the last chunk was written.
     private boolean ended;
 
@@ -59,11 +61,13 @@ final class HttpWriter extends OutputStream {
             out.write(bytes, offset, length);
         } else if (length > 0) {
             byte[] size = latin(Integer.toHexString(length) + "\r\n");
-            byte[] chunk = Arrays.copyOf(size, size.length + length + 2);
+            int end = size.length + length + 2;
+            chunk = chunk.length < end ? new byte[end] : chunk;
+            System.arraycopy(size, 0, chunk, 0, size.length);
             System.arraycopy(bytes, offset, chunk, size.length, length);
-            chunk[chunk.length - 2] = '\r';
-            chunk[chunk.length - 1] = '\n';
-            out.write(chunk);
+            chunk[end - 2] = '\r';
+            chunk[end - 1] = '\n';
+            out.write(chunk, 0, end);
         }
     }
 
