@@ -62,18 +62,31 @@ public final class Names {
 
     /// Returns the container with an address.
     private Optional<NetworkEndpoint> container(String address) {
-        return zones.reversed().values().stream()
-                .flatMap(zone -> zone.table().at(address).stream()).findFirst();
+        for (Zone zone : zones.reversed().values()) {
+            Optional<NetworkEndpoint> found = zone.table().at(address);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
     }
 
     /// Returns the networks of the container with an address, in the order of their names. One that
     /// the managers do not know is on the network of that address.
     private List<Zone> zones(String client) {
-        Optional<NetworkEndpoint> task = container(client);
-        return zones.values().stream().filter(zone -> task.isPresent()
-                ? zone.table().endpoints().find(task.get().task()).isPresent()
-                : zone.table().network().subnet().hasHost(client))
-                .sorted(Comparator.comparing(zone -> zone.table().network().name())).toList();
+        return zones(client, container(client));
+    }
+
+    private List<Zone> zones(String client, Optional<NetworkEndpoint> task) {
+        List<Zone> reached = new ArrayList<>();
+        for (Zone zone : zones.values()) {
+            if (task.isPresent() ? zone.table().endpoints().find(task.get().task()).isPresent()
+                    : zone.table().network().subnet().hasHost(client)) {
+                reached.add(zone);
+            }
+        }
+        reached.sort(Comparator.comparing(zone -> zone.table().network().name()));
+        return reached;
     }
 
     /// Returns whether an address is on one of the networks. Others get no reply.
@@ -112,9 +125,13 @@ public final class Names {
 
     /// Returns the addresses of a name in lower case; empty if it is unknown here.
     private List<String> addresses(String client, String name) {
-        String own = container(client).map(Zone::stack).orElse(Zone.ANY_STACK);
-        List<Zone> reached = zones(client);
+        Optional<NetworkEndpoint> task = container(client);
+        String own = task.map(Zone::stack).orElse(Zone.ANY_STACK);
+        List<Zone> reached = zones(client, task);
         Optional<List<String>> inOwnStack = find(reached, own, name);
+        if (inOwnStack.isPresent() && !inOwnStack.get().isEmpty()) {
+            return inOwnStack.get();
+        }
         boolean reserved = reached.stream().anyMatch(zone -> zone.isReserved(own, name));
         String others = reserved ? Zone.NO_STACK : Zone.ANY_STACK;
         List<String> found = inOwnStack.or(() -> find(reached, others, name)).orElse(List.of());
