@@ -1,6 +1,7 @@
 package e2e.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +48,14 @@ class EngineVersionsTest {
     @AfterEach void close() throws IOException {
         engine.close();
         fake.close();
+    }
+
+    @Test void anEngineThatHasJustAnsweredGetsNoFurtherPing() {
+        int queries = 100;
+        for (int query = 0; query < queries; query++) {
+            assertFalse(engine.api().hangs());
+        }
+        assertTrue(requests("/_ping").size() < queries);
     }
 
     private void report(String version) {

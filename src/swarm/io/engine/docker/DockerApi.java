@@ -36,6 +36,8 @@ public final class DockerApi {
     private static final long HUNG_MS = 30_000;
     /// How long each further ping waits for such an engine.
     private static final long RECOVERY_MS = 1_000;
+    /// A response this recent is as good as that to a ping. A command's requests come in a row.
+    private static final long RECENT_MS = 100;
     private static final String VERSION_HEADER = "Api-Version";
     private static final String MAJOR = "1.";
     private static final int NEWEST_MINOR = 47;
@@ -52,6 +54,8 @@ public final class DockerApi {
     private volatile Optional<String> lastVersion = Optional.empty();
     /// When the first request since the last response was sent, in monotonic ms; NEVER if none was.
     private final AtomicLong unansweredSince = new AtomicLong(Deadline.NEVER);
+    /// When the last response arrived, in monotonic ms; MIN_VALUE before it. Set by any thread.
+    private volatile long respondedAt = Long.MIN_VALUE;
     /// This engine's last description. Set by any thread.
     private volatile Optional<EngineResponse> info = Optional.empty();
 
@@ -76,6 +80,7 @@ public final class DockerApi {
         unansweredSince.compareAndSet(Deadline.NEVER, Time.now());
         ClientResponse call = new HttpClient(endpoint, patience, 0).send(request, body);
         unansweredSince.set(Deadline.NEVER);
+        respondedAt = Time.now();
         String version = call.response().headers().value(VERSION_HEADER);
         if (!version.isEmpty()) {
             lastVersion = Optional.of(version);
@@ -183,6 +188,9 @@ public final class DockerApi {
     /// Returns whether the whole engine hangs. Waits for a ping until the engine has been silent
     /// for [#HUNG_MS], counting the requests of all callers.
     public boolean hangs() {
+        if (respondedAt > Time.now() - RECENT_MS) {
+            return false;
+        }
         long silentMs = Math.max(0, Time.now() - unansweredSince.get());
         long waitMs = Math.max(RECOVERY_MS, HUNG_MS - silentMs);
         try {
