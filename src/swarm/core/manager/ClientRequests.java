@@ -35,7 +35,8 @@ final class ClientRequests {
     private long lastNumber;
 
     /// A client's read. `number` is the token of its request to raft. It fails at `giveUpAt`.
-    private record PendingRead(long number, long token, long giveUpAt, Optional<Witness> witness) { }
+    private record PendingRead(long number, long token, long giveUpAt,
+            Optional<Witness> witness) { }
 
     ClientRequests(Raft raft, QuorumMonitor quorum, Releases releases,
             Consumer<ManagerOutput> outputs) {
