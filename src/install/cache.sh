@@ -42,19 +42,31 @@ form() {
     enter "$1" init && enter "$2" join --token "$(run "$1" join-token --quiet manager)" "$addr"
 }
 
+# use NODE: gives everyday commands on a node. A manager's first ones then link little code. The
+# nodes have no engine, so the task only waits.
+use() {
+    for words in 'network create --driver overlay cache' \
+        'service create --detach --no-resolve-image --network cache --name cache none' \
+        'service update --detach --label-add cache=1 cache' 'service ls' 'service ps cache' \
+        'service logs cache' 'network ls' 'service rm cache'; do
+        # shellcheck disable=SC2086 # they are words
+        (run "$1" $words)
+    done
+}
+
 exec >/dev/null 2>&1
 start 2
 peer=$!
 cache=daemon.aot
 start 1
 cache=
-# Node 1 plays both parts of a join.
+# Node 1 plays both parts of a join, and of a request that a follower forwards.
 form 2 1
+use 1
 (run 1 leave --force)
 (run 2 leave --force)
 form 1 2
-# The nodes have no engine, so the task only waits. A manager's first service then loads no classes.
-(run 1 service create --detach --no-resolve-image --name cache none)
+use 2
 (cache=swarm.aot && run 1 node ls)
 (run 1 daemon --stop)
 kill -KILL $peer
