@@ -17,7 +17,7 @@ import run.Argument;
 public final class Bench {
     private static final TreeMap<String, Benchmark> ALL = new TreeMap<>(Map.ofEntries(
             Map.entry("cli", CommandLine::run), Map.entry("failover", Failover::run),
-            Map.entry("commands", _ -> CommandsBench.run()),
+            Map.entry("commands", CommandsBench::run),
             Map.entry("idle", Idle::run), Map.entry("mesh", ForwardingBench::run),
             Map.entry("move", MoveBench::run),
             Map.entry("network", NetworkBench::run), Map.entry("site", SiteBench::run),

@@ -33,7 +33,7 @@ class ArgumentsSoak {
         "agents | N=0 | a whole number from 1 to 5000",
         "leaks | N=0 | a whole number from 1 to 100000",
         "mutants | NAME=no(such | a part of a planted bug's name in test/sim/mutants.txt",
-        "bench | NAME=nosuch | one of cli, failover, idle, mesh, move, network, site, "
+        "bench | NAME=nosuch | one of cli, commands, failover, idle, mesh, move, network, site, "
                 + "stack, start"})
         void invalidArgumentIsRefusedInOneSentence(String target, String word, String expected)
                 throws IOException {
