@@ -52,7 +52,8 @@ public final class DockerApi {
     /// The version in the latest response that had one; empty before that. It outlasts the engine.
     /// Set by any thread.
     private volatile Optional<String> lastVersion = Optional.empty();
-    /// When the first request since the last response was sent, in monotonic ms; NEVER if none was.
+    /// When the first request since the last response or refused connection was sent, in monotonic
+    /// ms; NEVER if none was.
     private final AtomicLong unansweredSince = new AtomicLong(Deadline.NEVER);
     /// When the last response arrived, in monotonic ms; MIN_VALUE before it. Set by any thread.
     private volatile long respondedAt = Long.MIN_VALUE;
@@ -78,7 +79,13 @@ public final class DockerApi {
     /// because an engine that is stopping, or has lost its socket, still answers on old ones.
     public ClientResponse send(Timeouts patience, Request request, byte[] body) throws IOException {
         unansweredSince.compareAndSet(Deadline.NEVER, Time.now());
-        ClientResponse call = new HttpClient(endpoint, patience, 0).send(request, body);
+        ClientResponse call;
+        try {
+            call = new HttpClient(endpoint, patience, 0).send(request, body);
+        } catch (ConnectException stopped) {
+            unansweredSince.set(Deadline.NEVER);
+            throw stopped;
+        }
         unansweredSince.set(Deadline.NEVER);
         respondedAt = Time.now();
         String version = call.response().headers().value(VERSION_HEADER);

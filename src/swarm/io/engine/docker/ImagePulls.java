@@ -53,7 +53,7 @@ final class ImagePulls {
         try {
             served.addAll(images.received().versions().reversed());
         } catch (IOException unreadable) {
-            // The agent still knows the versions of its saved tasks.
+            // The next task of each version then counts as its first on this node.
         }
     }
 
