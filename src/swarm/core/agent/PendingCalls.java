@@ -24,7 +24,7 @@ import swarm.runtime.Invariant;
 /// delay the others, however many they are. An engine that is merely busy completes a slow call
 /// now and then, and that makes the others overdue later, the more the slower it was. Further calls
 /// would only slow such an engine down, until they all run into their timeouts. Its first starts
-/// may take minutes, so it is also asked for its description, which no container can delay.
+/// may take minutes, so it is also asked for its description, which a hung share does not delay.
 final class PendingCalls {
     /// Longer than most calls, and shorter than the timeout of an inspection.
     static final long OVERDUE_MS = 8_000;
@@ -163,7 +163,10 @@ final class PendingCalls {
         boolean isDescription =
                 ended.filter(call -> call.call() instanceof EngineCall.Describe).isPresent();
         asking &= !isDescription;
-        boolean wasSlow = ended.filter(call -> isDescription || lane(call.call()) == Lane.WORKING)
+        // A pull that waits for a name server delays the description of an idle engine too.
+        boolean showsLoad = isDescription && pending.values().stream()
+                .noneMatch(call -> call.call() instanceof EngineCall.EnsureImage);
+        boolean wasSlow = ended.filter(call -> showsLoad || lane(call.call()) == Lane.WORKING)
                 .filter(call -> time - call.startedAt() >= SLOW_MS).isPresent();
         boolean succeeded = !(finished.answer() instanceof EngineAnswer.Failed
                 || finished.answer() instanceof EngineAnswer.InProgress);

@@ -161,14 +161,33 @@ class HungTasksTest extends SteppedAgent {
         for (int service = 0; service < 10; service++) {
             assign("hung" + service, 3);
         }
-        for (int round = 0; round < 25; round++) {
-            pass(4_000);
+        passWithSlowDescriptions(100);
+        assertEquals(8, hanging.stream().filter(its -> hangs.test(its.call().call())).count());
+        assertEquals("", reported());
+    }
+
+    /// The name server is on the host of the share.
+    @Test
+    void descriptionThatWaitsForAPullDoesNotHideTasksThatHang() {
+        hangs = call -> call instanceof EngineCall.Start || subject(call).startsWith("hungpull");
+        describesSlowly = true;
+        assign("hungpull", 1);
+        assign("hung", 12);
+        assign("web", 1);
+        passWithSlowDescriptions(12);
+        assertEquals(1, running("web"));
+        passWithSlowDescriptions(60);
+        assertEquals("containers of hung hang there.", reported());
+    }
+
+    /// Answers each request for the description after two seconds.
+    private void passWithSlowDescriptions(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            pass(1_000);
             hanging.stream().filter(its -> its.call().call() instanceof EngineCall.Describe)
                     .filter(its -> its.timeoutAt() - timeoutMs(its.call().call()) <= now - 2_000)
                     .findFirst().ifPresent(this::finish);
         }
-        assertEquals(8, hanging.stream().filter(its -> hangs.test(its.call().call())).count());
-        assertEquals("", reported());
     }
 
     /// The engine stops one container after another, and their calls time out meanwhile.
