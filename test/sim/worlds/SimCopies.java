@@ -1,5 +1,6 @@
 package sim.worlds;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,7 +38,7 @@ final class SimCopies {
         for (VolumeCopy.Item item : call.copy().volumes()) {
             boolean isOld = item.stale() || host.engine.volumes().isUnused(item.to());
             if (isOld && hasFiles(host, item) && !streams.containsKey(call.task() + item.to())) {
-                return failed(VolumeCopy.oldCopy(item.to()));
+                return failed(VolumeCopy.oldCopy(List.of(item.to())));
             }
         }
         for (VolumeCopy.Item item : call.copy().volumes()) {

@@ -223,6 +223,27 @@ class MoveDataTest {
                 + "volume of that name on b has other data"), site.problems().toString());
     }
 
+    @Test void oldCopyThatIsTheOnlyOneBecomesCurrentWhenItIsMoved() {
+        site.create("worker", ROWS);
+        site.type("service scale worker=0");
+        site.type("service move db.1 b");
+        site.type("service scale worker=1");
+        site.type("service rm db");
+        site.removeVolume("b", "rows");
+        site.pass(2);
+        site.type("service move worker.1 c");
+        assertFalse(leader.view.volume(site.swarm.id("c"), "rows").orElseThrow().stale());
+    }
+
+    @Test void refusalOfAMoveIsNotShownAfterTheNextOne() {
+        report(begin(), TaskStatus.of(leader.wallClock(), TaskState.REJECTED, "")
+                .withErr(VolumeCopy.oldCopy(List.of("rows"))));
+        site.swarm.agents = leader::runAgents;
+        site.pass(2);
+        site.type("service move db.1 b");
+        assertEquals(List.of(), site.problems());
+    }
+
     @Test void noCopyOnlyChangesTheHome() {
         assertEquals("db.1\n", site.type("service move --no-copy db.1 b"));
         assertEquals("b", site.hosts("db"));

@@ -161,10 +161,17 @@ final class TaskSummary {
         }
         failed.stream().filter(Task::wanted).reduce(LATER).ifPresent(found::add);
         failed.stream().filter(task -> task.shouldStop() && task.nodeId().isPresent())
+                .filter(task -> !hasEndedMove(task))
                 .reduce(LATER).flatMap(task -> unlessCorrected(task, service))
                 .ifPresent(found::add);
         found.sort(Comparator.comparing(Task::id));
         return found;
+    }
+
+    /// The slot reports why its move was undone, until the next move. The task's error would stay
+    /// longer, and may say to delete a volume that has the data by then.
+    private static boolean hasEndedMove(Task task) {
+        return task.copy().isPresent() && task.state() == TaskState.REJECTED;
     }
 
     /// Returns a failed task, unless an update has completed that replaces its spec. The failure

@@ -46,15 +46,16 @@ public record VolumeCopy(String source, List<Item> volumes, List<Mount> places) 
         return place.writtenPath().map(path -> "path " + path).orElse("volume " + place.source());
     }
 
-    /// Returns why a node's stale copy prevents a move there, with the remedies.
-    public static String oldCopy(String volume) {
-        return "that node has an old copy of volume " + volume + ". To delete it, run "
-                + removal(volume) + " there. To return to that old data, add --no-copy";
+    /// Returns why a node's stale copies prevent a move there, with the remedies.
+    public static String oldCopy(List<String> volumes) {
+        return "that node has an old copy of volume " + String.join(" and ", volumes)
+                + ". To delete it, run " + removal(volumes)
+                + " there. To return to that old data, add --no-copy";
     }
 
-    /// Returns the command that deletes a volume. The containers of ended tasks prevent that.
-    public static String removal(String volume) {
-        return "`docker ps -aqf volume=" + volume + " | xargs -r docker rm && docker volume rm "
-                + volume + "`";
+    /// Returns the command that deletes volumes. The containers of ended tasks prevent that.
+    public static String removal(List<String> volumes) {
+        return "`docker ps -aqf volume=" + String.join(" -f volume=", volumes)
+                + " | xargs -r docker rm && docker volume rm " + String.join(" ", volumes) + "`";
     }
 }

@@ -110,10 +110,16 @@ final class VolumeFetch {
             requireFiles(place);
         }
         List<VolumeCopy.Item> lacking = new ArrayList<>();
+        List<String> old = new ArrayList<>();
         for (VolumeCopy.Item item : call.copy().volumes()) {
             if (lacks(item)) {
                 lacking.add(item);
+            } else if (isOld(item)) {
+                old.add(item.to());
             }
+        }
+        if (!old.isEmpty()) {
+            throw new IOException(VolumeCopy.oldCopy(old));
         }
         for (VolumeCopy.Item item : lacking) {
             fetch(item);
@@ -134,6 +140,12 @@ final class VolumeFetch {
                 + "; put its files there first, or add --no-copy to move without any data");
     }
 
+    /// The leader may not have heard of the copy of an undone move yet.
+    private boolean isOld(VolumeCopy.Item item) throws IOException {
+        return item.stale()
+                || VolumeHolder.volume(api, item.to()).filter(copies::isUnused).isPresent();
+    }
+
     /// Returns whether this node has no files of the user in a volume.
     private boolean lacks(VolumeCopy.Item item) throws IOException {
         Optional<Json.Obj> volume = VolumeHolder.volume(api, item.to());
@@ -142,9 +154,6 @@ final class VolumeFetch {
         }
         try (VolumeHolder holder = VolumeHolder.of(api, item.to())) {
             if (!holder.isEmpty()) {
-                if (item.stale() || copies.isUnused(volume.get())) {
-                    throw new IOException(VolumeCopy.oldCopy(item.to()));
-                }
                 return false;
             }
         }
