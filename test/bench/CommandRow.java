@@ -35,6 +35,7 @@ record CommandRow(Group group, String name, String before, String ours, String d
             shortOnes().stream().filter(row -> VARIED.contains(row.name)).forEach(row -> rows.add(
                     new CommandRow(group, row.name, row.before, row.ours, row.docker, row.runs)));
         }
+        rows.addAll(ownOnes());
         rows.addAll(longOnes());
         return rows;
     }
@@ -60,6 +61,25 @@ record CommandRow(Group group, String name, String before, String ours, String d
                 once("stack deploy, 40 idle services", "deploy"),
                 often("stack deploy, unchanged", "deploy").after("deployed"),
                 often("stack services", "client stack services idle").after("deployed"));
+    }
+
+    /// Docker lacks these commands. Its rows do the same with the task's node and container known,
+    /// or with several commands.
+    private static List<CommandRow> ownOnes() {
+        String found = "few >container";
+        String container = "read -r id <container; at_third ";
+        return List.of(own("service run", "client service run --no-resolve-image web true", "job"),
+                own("logs of two services", "client service logs -n 10 few many",
+                        "client service logs -n 10 few; client service logs -n 10 many"),
+                own("top", "client top few", container + "top $id").after(found),
+                own("stats", "client stats --no-stream few", container + "stats --no-stream $id")
+                        .after(found),
+                own("cp, 100 MB", "client cp large few:/tmp", container + "cp large $id:/tmp")
+                        .after(found + "; random 100M large"));
+    }
+
+    private static CommandRow own(String name, String ours, String docker) {
+        return new CommandRow(Group.OWN_CLIENT, name, ":", ours, docker, RUNS);
     }
 
     private static List<CommandRow> longOnes() {

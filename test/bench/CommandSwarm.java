@@ -38,7 +38,9 @@ final class CommandSwarm implements AutoCloseable {
     void start(int hosts) throws IOException {
         for (int host = 0; ours.isPresent() && host < hosts; host++) {
             List<String> command = new ArrayList<>(engines.net().on(first + host));
-            command.addAll(List.of(ours.get().program(), "daemon", "--hostname", name(host)));
+            // Like the engines: the kernel shares the processors among sessions.
+            command.addAll(
+                    List.of("setsid", ours.get().program(), "daemon", "--hostname", name(host)));
             daemons.add(Lab.ofContainers(engine(host)));
             daemons.getLast().startProgram(command);
         }

@@ -38,6 +38,14 @@ furnish() {
     await '[ "$(running few)$(running many)$(running web)" = 111 ]'
 }
 
+# What `swarm service run` does, in Docker's commands.
+job() {
+    create --name "job$k" --mode replicated-job --restart-condition none --network shared busybox:lab true
+    await "docker service ps job$k | grep ' Complete '"
+    docker service logs "job$k"
+    docker service rm "job$k"
+}
+
 deploy() { client stack deploy --resolve-image never -c idle.yml idle && : >deployed; }
 deployed() { [ -e deployed ] || deploy; }
 
