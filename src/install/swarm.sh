@@ -15,11 +15,16 @@ flags='-XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings
 # channels named it searches for no other. A later JDK may have renamed that class.
 [ "$feature" != 25 ] \
     || flags="$flags -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
+# Only the slow compiler uses the processor's AES, which is thirty times as fast. Left to itself, it
+# takes the cipher after hundreds of megabytes. A later JDK may refuse to start with this option.
+early=-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider
+cipher="-XX:CompileCommand=quiet $early.G*::*,0.02 $early.CounterMode::*,0.02"
+[ "$feature" = 25 ] || cipher=
 cache=$lib/swarm.aot start=-cp main=swarm.Main
 for word; do
     case $word in
     # They are those of cli/host/JvmFlags.java.
-    daemon) flags='@DAEMON_FLAGS@' cache=$lib/daemon.aot start=-jar main='' ;;
+    daemon) flags="@DAEMON_FLAGS@ $cipher" cache=$lib/daemon.aot start=-jar main='' ;;
     esac
 done
 # A class cache has the date of the jar that it was made from. Java before 25.0.4 would run the
