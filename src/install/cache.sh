@@ -48,7 +48,7 @@ use() {
     for words in 'network create --driver overlay cache' \
         'service create --detach --no-resolve-image --network cache --name cache none' \
         'service update --detach --label-add cache=1 cache' 'service ls' 'service ps cache' \
-        'service logs cache' 'network ls' 'service rm cache'; do
+        'service logs cache' 'network ls'; do
         # shellcheck disable=SC2086 # they are words
         (run "$1" $words)
     done
@@ -67,7 +67,8 @@ use 1
 (run 2 leave --force)
 form 1 2
 use 2
-(cache=swarm.aot && run 1 node ls)
+(cache=swarm.aot && run 1 node ls ';' service ls ';' service ps cache ';' service logs cache \
+    ';' service inspect cache ';' status)
 (run 1 daemon --stop)
 kill -KILL $peer
 wait
