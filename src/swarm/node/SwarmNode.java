@@ -358,6 +358,7 @@ public final class SwarmNode implements AutoCloseable {
             case AgentInput.LinkUp _ -> {
                 // The last link may have broken because the host has another address.
                 agent.reportDataPath();
+                streams.onLinkUp();
                 mailbox.put(input);
             }
             case AgentInput _ -> mailbox.put(input);

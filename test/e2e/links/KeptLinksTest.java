@@ -59,6 +59,22 @@ final class KeptLinksTest {
     }
 
     @Test
+    void aKeptLinkThatIsSilentIsReplaced() throws IOException {
+        String leader = LinkFixture.addr(fixture.server(link -> {
+            link.receive();
+            try (OutputStream out = LogSubscriber.at(link).begin(() -> { })) {
+                out.write(LINE);
+            }
+            while (link.receive().length > 0) {
+                accepted.add(link);
+            }
+        }));
+        read(leader);
+        assertEquals("hi\n", read(leader));
+        assertEquals(1, accepted.size(), "the kept link was asked first");
+    }
+
+    @Test
     void aClientThatLeavesEarlyEndsTheOutputAtTheLeader() throws Exception {
         Semaphore ended = new Semaphore(0);
         assertThrows(IOException.class, () -> {

@@ -126,7 +126,7 @@ public final class RpcClient implements AutoCloseable {
             StreamBroker.Handler client) throws IOException {
         Answered call;
         try {
-            call = open(addr, request, replyMs);
+            call = open(addr, request, replyMs, request instanceof RpcRequest.SubscribeLogs);
         } catch (IOException lost) {
             return new RpcOutcome.Unanswered();
         }
@@ -137,23 +137,31 @@ public final class RpcClient implements AutoCloseable {
         return new RpcOutcome.Replied(call.reply);
     }
 
-    /// Like `stream`, for a stream that this node serves.
+    /// Like `stream`, for a stream that this node serves. `oneWay` tells if it is a [OneWayStream].
     ///
     /// @throws IOException also if the manager does not reply
-    void deliver(String addr, RpcRequest request, long replyMs, StreamBroker.Handler source)
-            throws IOException {
-        serve(addr, open(addr, request, replyMs), link -> {
+    void deliver(String addr, RpcRequest request, long replyMs, boolean oneWay,
+            StreamBroker.Handler source) throws IOException {
+        serve(addr, open(addr, request, replyMs, oneWay), link -> {
             link.sendHeartbeats();
             source.handle(link);
         });
     }
 
-    private Answered open(String addr, RpcRequest request, long replyMs) throws IOException {
-        Optional<Link> idle = links.take(addr);
+    /// Only a stream that returns its link takes a kept one. If that is silent, as after a NAT has
+    /// lost its state, so are the others. A dial then shows soon whether the manager is there.
+    private Answered open(String addr, RpcRequest request, long replyMs, boolean oneWay)
+            throws IOException {
+        Optional<Link> idle = oneWay ? links.take(addr) : Optional.empty();
         if (idle.isPresent() && OneWayStream.keeps(idle.get())) {
-            return send(addr, idle.get(), true, request, replyMs);
+            try {
+                return send(addr, idle.get(), true, request, idle.get().timeouts().replyMs());
+            } catch (SocketTimeoutException silent) {
+                closeIdle();
+            }
+        } else {
+            idle.ifPresent(link -> links.keep(addr, link));
         }
-        idle.ifPresent(link -> links.keep(addr, link));
         return send(addr, links.dial(addr), false, request, replyMs);
     }
 

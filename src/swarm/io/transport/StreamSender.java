@@ -53,7 +53,7 @@ public final class StreamSender implements AutoCloseable {
     /// Like `deliver`, for a manager that reads a [OneWayStream]. The link is kept for a while,
     /// and the caller's thread may be used to wait for that.
     public void deliverAndKeep(String addr, String stream, StreamBroker.Handler source) {
-        connect(addr, stream, link -> {
+        connect(addr, stream, true, link -> {
             Thread copying = Thread.currentThread();
             OneWayStream output = OneWayStream.begin(link, copying::interrupt);
             source.handle(link);
@@ -64,16 +64,25 @@ public final class StreamSender implements AutoCloseable {
         if (!closesLater.getAndSet(true)) {
             Time.pause(KEPT_MS);
             closesLater.set(false);
-            rpc.closeIdle();
+            closeKept();
         }
+    }
+
+    public void closeKept() {
+        rpc.closeIdle();
     }
 
     /// Connects to the manager that has requested the stream. The handler may read and write.
     /// Returns false if the stream has failed.
     public boolean connect(String addr, String stream, StreamBroker.Handler handler) {
+        return connect(addr, stream, false, handler);
+    }
+
+    private boolean connect(String addr, String stream, boolean oneWay,
+            StreamBroker.Handler handler) {
         try {
             rpc.deliver(addr, new RpcRequest.DeliverStream(stream),
-                    dialer.get().timeouts().requestMs(), handler);
+                    dialer.get().timeouts().requestMs(), oneWay, handler);
             return true;
         } catch (IOException e) {
             // This is also how a stream ends whose client has left.

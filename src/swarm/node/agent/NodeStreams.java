@@ -68,6 +68,11 @@ public final class NodeStreams implements AutoCloseable {
                 stream -> containers.serve(new LinkStream(stream), order.manager())));
     }
 
+    /// Notes a new link of the agent. What has broken the last one has broken the kept ones too.
+    public void onLinkUp() {
+        streams.closeKept();
+    }
+
     @Override public void close() {
         streams.close();
     }
