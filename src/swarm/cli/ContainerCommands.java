@@ -19,6 +19,7 @@ final class ContainerCommands {
     private static final String WITH_VALUE = "--(env|env-file|user|workdir|detach-keys|format)"
             + "|-[dit]*[euw]";
     private static final String SERVICE = "[a-zA-Z0-9][\\w-]*";
+    private static final String CONTAINER_ID = "[0-9a-f]{12,64}";
     /// Docker's table without the container's id, which says nothing on another node.
     private static final String STATS = "table {{.Name}}\\t{{.CPUPerc}}\\t{{.MemUsage}}"
             + "\\t{{.MemPerc}}\\t{{.NetIO}}\\t{{.BlockIO}}\\t{{.PIDs}}";
@@ -129,10 +130,11 @@ final class ContainerCommands {
     }
 
     /// Only whole names count, because a short word can be the beginning of any id. A container on
-    /// this node comes first.
+    /// this node comes first, and needs no leader.
     private boolean isService(String name) {
-        return name.matches(SERVICE) && SwarmState.name(find("/services/" + name)).equals(name)
-                && !find("/containers/" + name + "/json").str("Name").equals("/" + name);
+        return name.matches(SERVICE) && !name.matches(CONTAINER_ID)
+                && !find("/containers/" + name + "/json").str("Name").equals("/" + name)
+                && SwarmState.name(find("/services/" + name)).equals(name);
     }
 
     private Json.Obj find(String path) {

@@ -89,6 +89,13 @@ class RunCommandTest {
                 .map(SlotRecord::key).filter(key -> key.contains("-run-")).toList());
     }
 
+    @Test void inputThatTheCommandDoesNotGetIsNamed() {
+        site.create("db", ROWS);
+        world.saved.put(Environment.STANDARD, new byte[] {'x'});
+        run(0, "db load");
+        assertTrue(world.err.toString().contains("gets no standard input"), world.err::toString);
+    }
+
     @Test void commandRunsAtTheHomeAlsoWithoutATask() {
         site.createOn("b", "db", ROWS);
         site.createVolume("a", "rows", Map.of());
