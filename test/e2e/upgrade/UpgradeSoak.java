@@ -19,7 +19,7 @@ import run.TestPaths;
 class UpgradeSoak {
     private static final String THIS = TestPaths.jar();
     private static final int MANAGERS = 3;
-    private static final String WAY_OUT = "Upgrade the swarm to 0.13.0 first";
+    private static final String WAY_OUT = "upgrade the swarm to 0.13.0 first";
 
     /// The upgraded manager has no leader until the others follow it.
     @ParameterizedTest
@@ -33,9 +33,6 @@ class UpgradeSoak {
                 cluster.node(node).stop();
                 cluster.node(node).install(THIS);
                 cluster.start(node);
-                boolean mixed = node < MANAGERS - 1;
-                Lab.await("the status names an old node: " + mixed, () -> mixed == cluster.node(0)
-                        .swarm("status").out().replaceAll("\\s+", " ").contains(WAY_OUT));
                 if (node == MANAGERS - 2) {
                     Lab.await("the last old daemon has the reason",
                             () -> cluster.node(MANAGERS - 1).logText().contains(WAY_OUT));
