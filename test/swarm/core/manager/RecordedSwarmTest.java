@@ -80,7 +80,7 @@ class RecordedSwarmTest {
                 .with(SERVICE.getBytes(StandardCharsets.UTF_8));
         managers.write(managers.leader(), "web",
                 ((Route.Write) ApiRouter.route(request, "1.41")).operation());
-        run(10_000);
+        run(11_000);
     }
 
     private void perform(String[] words) {
