@@ -1,3 +1,4 @@
+# shellcheck shell=sh disable=SC2016,SC2154 # `await` expands its condition; the caller sets k
 # The functions for the scripts of CommandRow.java. They run in a directory of their swarm's own.
 # CommandSwarm.java sets CLIENT, the addresses of the hosts' engines and APIs, and the nodes' names.
 
