@@ -25,6 +25,7 @@ public final class StreamSender implements AutoCloseable {
     private final AtomicBoolean closesLater = new AtomicBoolean();
     private final EventLog log;
     private final ExecutorService threads = Time.threads("stream-");
+    private final ExecutorService closer = Time.threads("kept-links-");
 
     public StreamSender(Supplier<Dialer> dialer, EventLog log) {
         this.dialer = dialer;
@@ -50,8 +51,7 @@ public final class StreamSender implements AutoCloseable {
         });
     }
 
-    /// Like `deliver`, for a manager that reads a [OneWayStream]. The link is kept for a while,
-    /// and the caller's thread may be used to wait for that.
+    /// Like `deliver`, for a manager that reads a [OneWayStream]. The link is kept for a while.
     public void deliverAndKeep(String addr, String stream, StreamBroker.Handler source) {
         connect(addr, stream, true, link -> {
             Thread copying = Thread.currentThread();
@@ -62,9 +62,11 @@ public final class StreamSender implements AutoCloseable {
             }
         });
         if (!closesLater.getAndSet(true)) {
-            Time.pause(KEPT_MS);
-            closesLater.set(false);
-            closeKept();
+            closer.execute(() -> {
+                Time.pause(KEPT_MS);
+                closesLater.set(false);
+                closeKept();
+            });
         }
     }
 
@@ -95,6 +97,7 @@ public final class StreamSender implements AutoCloseable {
     @Override public void close() {
         threads.shutdownNow();
         threads.close();
+        closer.shutdownNow();
         rpc.close();
     }
 }
