@@ -42,7 +42,7 @@ furnish() {
 # What `swarm service run` does, in Docker's commands.
 job() {
     create --name "job$k" --mode replicated-job --restart-condition none --network shared busybox:lab true
-    await "docker service ps job$k | grep ' Complete '"
+    await "docker service ps job$k | grep ' Complete .* Complete '"
     docker service logs "job$k"
     docker service rm "job$k"
 }
