@@ -12,7 +12,7 @@ containers() { docker -H "$1" ps -q -f "label=com.docker.swarm.service.name=$2";
 few() { containers "$THIRD_ENGINE" few; }
 first_web() { containers "$FIRST_ENGINE" web | head -1; }
 all_web() { for engine in $ENGINES; do containers "$engine" web; done; }
-running() { docker service ps -f desired-state=running "$1" | grep -c ' Running '; }
+running() { docker service ps --format '{{.CurrentState}}' "$1" | grep -c '^Running '; }
 
 # join API ROLE LEADER
 join() { docker -H "$1" swarm join --token "$(docker swarm join-token -q "$2")" "$3"; }
