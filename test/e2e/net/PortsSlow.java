@@ -163,7 +163,9 @@ class PortsSlow extends PortHosts {
     @Test void proxyIsGuardedByTheHostsFirewallAgain() throws IOException {
         lab.docker("service rm echo inner").ok();
         assertFalse(lab.status().contains("--port-forwarding"));
-        cluster.node(0).swarm("update", "--port-forwarding", "proxy").ok();
+        String warning = cluster.node(0).swarm("update", "--port-forwarding", "proxy").ok().err();
+        assertTrue(warning.contains("DOCKER-USER"), warning);
+        assertTrue(lab.status().contains("DOCKER-USER close none"), lab.status());
         assertTrue(lab.status().contains(".jar update --port-forwarding kernel"), lab.status());
         Lab.await("the rules are gone", () -> !net.sh(0, "iptables-save").contains("8080"));
         assertEquals("", TrafficLab.seenAs(lab.client, "10.77.0.1:8080"));
