@@ -1,6 +1,7 @@
 package e2e.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
 import e2e.TestCluster;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /// Another program changes each kind of thing that a daemon has put into the kernel. The daemon
-/// logs it, the kernel is as before, all traffic flows, and no task is replaced.
+/// logs it, the kernel is as before, all traffic flows, and no task is replaced. Meanwhile no
+/// packet that is meant for a tunnel leaves a host outside it.
 class RepairSlow extends RelayHosts {
     private static final String LOGGED = "another program has changed ";
     /// Each row has a command, and the words of the log. `vx$id` is the tunnel of `plain`.
@@ -43,11 +45,18 @@ class RepairSlow extends RelayHosts {
             ip route flush table 0x53000100                     # the routes to machines
             ip rule del pref 84                                 # the routing rules
             iptables -t nat -F SWARM-$id                        # the firewall rules
+            ip route flush table $replies                       # the tunnel for published ports
             """.lines().toList();
     private static final String VARIABLES = """
             id=$(ip -d -o link | sed -n 's/.* vx\\([0-9]*\\): .* dstport 4789 .*/\\1/p')
             remote=$(bridge fdb show dev vx$id | awk '/ dst / {print $1}')
             veth=$(ip -o link show master br-vx$id | grep -o 'veth[0-9a-f]*')
+            replies=$(ip rule | sed -n 's/.* fwmark 0x53001... lookup //p')
+            """;
+    /// Counts the packets with an address of the tunnels at the client, which is the hosts' router.
+    private static final String COUNT_CLEAR = """
+            iptables -t raw -N CLEAR; iptables -t raw -A CLEAR
+            for side in -s -d; do iptables -t raw -A PREROUTING $side 240.0.0.0/7 -j CLEAR; done
             """;
     /// Shows the kernel's state, of which traffic alone would miss a part.
     private static final String STATE = """
@@ -61,6 +70,8 @@ class RepairSlow extends RelayHosts {
 
     /// The commands that try all paths.
     private static final List<String> REQUESTS = new ArrayList<>();
+    /// Those of them that a client sends to a port whose task is on the other host.
+    private static final List<String> FORWARDED = new ArrayList<>();
     private static Map<String, String> tasks;
 
     @BeforeAll static void formSwarm() throws IOException {
@@ -70,6 +81,7 @@ class RepairSlow extends RelayHosts {
             }
         });
         deploy(List.of(0, 1));
+        TestNetwork.sh(lab.client, COUNT_CLEAR).ok();
         for (int from = 0; from < 2; from++) {
             addRequests(from);
         }
@@ -87,7 +99,9 @@ class RepairSlow extends RelayHosts {
             REQUESTS.add(task + get + lab.resolve(from, "s" + from, name));
         }
         String remotePort = ":80" + (1 - from) + "0";
-        REQUESTS.add(String.join(" ", lab.client) + get + cluster.net().address(from) + remotePort);
+        FORWARDED.add(
+                String.join(" ", lab.client) + get + cluster.net().address(from) + remotePort);
+        REQUESTS.add(FORWARDED.getLast());
         REQUESTS.add(String.join(" ", cluster.net().on(from)) + get + "127.0.0.1" + remotePort);
     }
 
@@ -104,10 +118,14 @@ class RepairSlow extends RelayHosts {
         String before = net.sh(host, VARIABLES + STATE);
         long lines = logged(host, part);
         net.sh(host, VARIABLES + command);
+        TestNetwork.sh(List.of(), String.join(" & ", FORWARDED) + "; wait");
         Lab.await("the log names " + part, () -> logged(host, part) > lines);
         Lab.await("the kernel has " + before, () -> net.sh(host, VARIABLES + STATE).equals(before));
         awaitTraffic();
         assertEquals(tasks, cluster.runningTasks(0));
+        String counted = TestNetwork.sh(lab.client,
+                "iptables -t raw -vS CLEAR; iptables -t raw -Z CLEAR").ok().text();
+        assertTrue(counted.contains("-c 0 0"), counted);
     }
 
     private static long logged(int host, String part) throws IOException {

@@ -148,6 +148,7 @@ final class PortRules {
         admitForwarded();
         markOwnReplies();
         enterTunnel();
+        dropOutsideTunnel();
         masqueradeInTunnel();
         masqueradeDirect();
     }
@@ -416,6 +417,18 @@ final class PortRules {
         rules.enter("mangle", "POSTROUTING", "-o " + TUNNEL, OWNER + "-OUT").addAll(List.of(
                 "-j MARK --set-mark 0",
                 "-p tcp --tcp-flags SYN,RST SYN -j TCPMSS --set-mss " + segment));
+    }
+
+    /// While the tunnel is down or made anew, its packets would take the default route, and so
+    /// bypass the VPN that the tunnel may use.
+    private void dropOutsideTunnel() {
+        String outside = "! -o " + TUNNEL;
+        List<String> chain = rules.enter("mangle", "POSTROUTING",
+                "-d " + Peer.PAIRS + " " + outside, OWNER + "-LOST");
+        tables.tunnelPeers()
+                .forEach(peer -> chain.add("-d " + peer.calledBy(self().number()) + " -j DROP"));
+        rules.enter("mangle", "POSTROUTING", outside + " " + HAS_CALLER, OWNER + "-LOST-REPLY")
+                .add("-m conntrack --ctdir REPLY -j DROP");
     }
 
     /// Replaces a client's address that means something else on the task's node.
