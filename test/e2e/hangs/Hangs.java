@@ -25,22 +25,25 @@ final class Hangs {
         site.create("waits", "--replicas 6 --mount type=bind,src=DIR/nas/d,dst=/d" + SLEEP);
     }, "waits.*waiting for the file system of \\S*/nas/d", HangSite::unmountShare);
 
-    /// What a task's container depends on.
-    static final List<Hang> OF_TASKS = List.of(
+    /// What a task's mounts depend on.
+    static final List<Hang> OF_MOUNTS = List.of(
             Hang.of("share by a path", site -> {
                 site.mountSilentShare();
                 site.create("waits", MANY + "--mount type=bind,src=DIR/nas/d,dst=/d" + SLEEP);
             }, SHARE.named(), HangSite::unmountShare),
             Hang.of("share by a volume", site -> {
                 site.mountSilentShare();
-                site.create("waits", MANY + volume() + SLEEP);
+                site.create("waits", MANY + "--label swarm.data=shared " + volume() + SLEEP);
             }, HUNG_CONTAINERS, HangSite::unmountShare),
             Hang.of("volume plugin", site -> {
                 site.startServer("plugin", site.dir.resolve("volumes").toString());
                 site.stopServer();
                 site.create("waits", MANY + "--label swarm.data=none --mount "
                         + "src=v{{.Task.Slot}},dst=/d,volume-driver=lab" + SLEEP);
-            }, "waits", HangSite::continueServer),
+            }, "waits", HangSite::continueServer));
+
+    /// What else a task's container depends on.
+    static final List<Hang> OF_TASKS = List.of(
             Hang.of("log driver in an update", site -> {
                 blockLogDriver(site);
                 site.swarm("service update -d --force --update-parallelism 0 waits").ok();
