@@ -2,7 +2,7 @@
 # Hosts with Debian 13 on Debian's own kernel, emulated by qemu.
 #
 #     vm.sh fetch                 make the tree in ~/.cache/swarm/debian-13-vm, unless it is there
-#     vm.sh disk DIR JAR FILE     make the disk, with the jar installed, and both files in /root
+#     vm.sh disk DIR JAR FILE...  make the disk, with the jar installed, and all these files in /root
 #     vm.sh start DIR N BRIDGE    power on nodeN, which gets the address 10.77.0.N on that bridge
 #     vm.sh run DIR N SCRIPT      run a shell script on the host
 #     vm.sh kill DIR N            cut its power: what its kernel has not written is lost
@@ -102,7 +102,7 @@ fetch)
     done
     grep -qsxF "$packages" "$tree/packages" || fetch
     ;;
-disk) cd "$2"; disk "$3" "$4" ;;
+disk) cd "$2"; shift 2; disk "$@" ;;
 start) cd "$2"; start "$3" "$4" ;;
 run) cd "$2"; connect "$3" "$4" ;;
 kill)

@@ -16,9 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import run.TestPaths;
 
-/// `make e2e KIND=vm`: a node in a container, the README, a loss of power, and the guide's recipe
-/// for WireGuard, on two emulated hosts with Debian's kernel (`vm.sh`). What the pages say of node3
-/// is left out. `ONLY=container` ends after the first step, which needs one host.
+/// `make e2e KIND=vm`: a node in a container, the README, a drain and a move of a database, a
+/// loss of power, and the guide's recipe for WireGuard, on two emulated hosts with Debian's kernel
+/// (`vm.sh`). What the pages say of node3 is left out. `ONLY=container` ends after the first step,
+/// which needs one host.
 public final class VmCampaign {
     private static final Path ROOT = TestPaths.dir().getParent();
     private static final String SCRIPT = ROOT + "/test/e2e/vm.sh";
@@ -46,11 +47,13 @@ public final class VmCampaign {
     private final Path dir;
     private final ReadmeReader.Hosts hosts = (host, script) -> run(host + 1, script);
     private final ExampleStack stack = new ExampleStack(hosts, ADDRESSES, List.of(), PATIENCE);
+    private final ExampleDatabase database;
     /// Nothing on these hosts changes the daemon's devices, so a repair is a false alarm.
     private final StringBuilder repairs = new StringBuilder();
 
-    private VmCampaign(Path dir) {
+    private VmCampaign(Path dir) throws IOException {
         this.dir = dir;
+        this.database = new ExampleDatabase(ADDRESSES.getFirst(), PATIENCE);
     }
 
     public static void main(String[] args) throws IOException {
@@ -59,10 +62,12 @@ public final class VmCampaign {
         VmCampaign campaign = new VmCampaign(TempDirectory.make("swv"));
         try (TestNetwork net = TestNetwork.of(0)) {
             net.connectSelf();
-            campaign.script("disk", TestPaths.jar(), ROOT + "/examples/stack.yml").ok();
+            campaign.script("disk", TestPaths.jar(), ROOT + "/examples/stack.yml",
+                    campaign.database.pack(campaign.dir).toString()).ok();
             campaign.loadModulesFromAContainer();
             if (only.isEmpty()) {
                 campaign.playReadme();
+                campaign.drainAndMoveADatabase();
                 campaign.losePowerAfterAWrite();
                 campaign.encryptWithWireGuard();
             }
@@ -115,10 +120,31 @@ public final class VmCampaign {
         awaitStack(3, "after the README");
     }
 
+    /// The database starts on node2, waits for it during the drain, and then moves to node1.
+    private void drainAndMoveADatabase() throws IOException {
+        onBoth(ExampleDatabase.IMPORT);
+        run(1, "swarm node update --availability pause node1; " + ExampleDatabase.CREATE).ok();
+        database.addRows();
+        run(1, "swarm node update --availability active node1").ok();
+        run(1, "swarm node update --availability drain node2").ok();
+        await(2, "test -z \"$(docker ps -q)\"");
+        await(1, "test $(docker ps -qf name=demo_ | wc -l) = 3");
+        await(1, "swarm service ps --no-trunc db | grep 'waiting for data on node2'");
+        assertEquals("", run(1, "docker volume ls -q").ok().text());
+        run(1, "swarm service move db.1 node1").ok();
+        database.checkRows();
+        database.addRows();
+        System.out.println(LocalTime.now().withNano(0) + " the database has moved with its rows");
+    }
+
     private void losePowerAfterAWrite() throws IOException {
-        run(1, "swarm service scale -d demo_web=3").ok();
+        run(1, "swarm node update --availability active node2; swarm service scale -d demo_web=3")
+                .ok();
         cutPower();
         boot(NODES);
+        database.checkRows();
+        await(1, "swarm status --check");
+        run(1, "swarm service rm db; swarm service rebalance demo_web").ok();
         awaitStack(4, "after the loss of power, with the last write");
     }
 
