@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// Three managers with a database each are maintained in turn.
 class PinnedVolumesSoak {
-    /// Outlasts `swarm.data-wait`, and the 30 seconds after which a moved task has its slot.
+    /// Outlasts the 30 seconds after which a moved task has its slot.
     private static final Duration AWAY = Duration.ofSeconds(40);
 
     @Test void databasesKeepTheirRowsThroughMaintenanceAndAMoveBack() throws IOException {
@@ -39,7 +39,7 @@ class PinnedVolumesSoak {
 
     /// Starts a database on each host, with the host's name as its row.
     private static void deploy(Hosts hosts) throws IOException {
-        hosts.docker("service create -d --name db --replicas 3 --label swarm.data-wait=2s "
+        hosts.docker("service create -d --name db --replicas 3 "
                 + "--mount 'src=rows-{{.Task.Slot}},dst=/data' --restart-delay 1s "
                 + "--stop-signal KILL --no-resolve-image busybox:lab sleep 1d");
         for (int host = 0; host < Hosts.COUNT; host++) {
