@@ -28,9 +28,11 @@ class LogsSlow {
     /// Prints its node on both streams and keeps running.
     static final String SAY = "echo out-$NODE; echo err-$NODE >&2; exec sleep 1000002";
 
+    /// With the short heartbeat a stall of a second causes an election. As in Docker, a node is
+    /// then not available for logs until it has found the new leader.
     @Test
     void linesAreNamedTimedAndCountedForTasksOfOtherNodes() throws IOException {
-        try (TestCluster cluster = TestCluster.of(2, 1)) {
+        try (TestCluster cluster = TestCluster.withDefaults(2, 1)) {
             cluster.node(0).swarm("service", "create", "--detach", "--name", "far", "--constraint",
                     "node.hostname==node3", "x", "sh", "-c",
                     "echo first; echo second; exec sleep 1000002").ok();
