@@ -3,6 +3,7 @@ package e2e.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import e2e.CommandResult;
 import e2e.Lab;
@@ -143,7 +144,10 @@ class ExecSlow {
     static Process begun(int manager, String command) throws IOException {
         Process client = new ProcessBuilder("sh", "-c",
                 "exec docker -H " + cluster.node(manager).host() + " " + command).start();
-        assertTrue(client.getInputStream().read() >= 0, command);
+        if (client.getInputStream().read() < 0) {
+            fail(command + ": "
+                    + new String(client.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
+        }
         return client;
     }
 
