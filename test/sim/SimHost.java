@@ -380,10 +380,9 @@ public final class SimHost extends SimProcess {
         savedRoutes = Optional.empty();
         saveMembership(backup.index(), List.of());
         NodeState self = new NodeState(node, CLUSTER, 0, backup.index(), ip(), 2377, addr());
-        Io.run(() -> snapshots().write(
-                new SnapshotMeta(backup.index() + 1, 1,
-                        new Configuration(List.of(), List.of()).encode()),
-                Snapshot.write(SwarmRestore.withNode(backup, self, host, wallClock()))));
+        View restored = SwarmRestore.withNode(backup, self, host, wallClock());
+        Io.run(() -> snapshots().write(new SnapshotMeta(restored.index(), 1,
+                new Configuration(List.of(), List.of()).encode()), Snapshot.write(restored)));
         forceNewCluster();
     }
 

@@ -11,6 +11,7 @@ import sim.SimHost;
 import sim.SimManager;
 import sim.oracles.RowsOracle;
 import sim.oracles.Violation;
+import swarm.core.store.View;
 import swarm.json.Json;
 
 /// What the user of a [VolumeWorld] does. Each operation ends with all hosts up and active, and
@@ -330,6 +331,21 @@ final class VolumeOperations {
             leader.host.restart();
         }
         operator.pass(AWAY_MS / 2);
+    }
+
+    /// The only manager is restored from a backup that is older than the database's move. The web
+    /// server is stopped for a move, so it is in that backup too.
+    void restoreAfterMove() {
+        update(web().with("Mode", Users.replicas(0)));
+        world.settle();
+        SimManager leader = world.cluster.leader().orElseThrow();
+        View backup = leader.view();
+        move(1);
+        world.check("MOVE", false);
+        leader.host.restore(backup);
+        operator.pass(AWAY_MS / 2);
+        world.followRemedies("RESTORE_AFTER_MOVE", true);
+        update(web());
     }
 
     void force(String service) {

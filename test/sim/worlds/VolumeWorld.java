@@ -84,11 +84,24 @@ public final class VolumeWorld {
             operations.perform(kind);
             check(kind.name(), kind.needsRemedy(labelled));
         }
+        if (cluster.membership.managers.size() == 1 && !labelled) {
+            story.beginStep();
+            operations.restoreAfterMove();
+            check("RESTORE_AFTER_MOVE", false);
+        }
     }
 
     /// Checks the promise once the swarm is at rest. Unless the operation `needsRemedy`, there must
     /// be nothing to tell.
     void check(String operation, boolean needsRemedy) {
+        followRemedies(operation, needsRemedy);
+        operations.checkAllRun();
+        oracle.onRest();
+        oracle.writeRows();
+        log("at rest: " + oracle.openings());
+    }
+
+    void followRemedies(String operation, boolean needsRemedy) {
         settle();
         for (int round = 0; ; round++) {
             List<Notice> notices = notices();
@@ -100,10 +113,6 @@ public final class VolumeWorld {
             follow(notices.getFirst());
             settle();
         }
-        operations.checkAllRun();
-        oracle.onRest();
-        oracle.writeRows();
-        log("at rest: " + oracle.openings());
     }
 
     /// Returns the notices about volumes, those about the database first.
@@ -125,7 +134,7 @@ public final class VolumeWorld {
     private void follow(Notice notice) {
         log("status: " + notice);
         remedies++;
-        if (notice.cause.startsWith("waiting for a choice: volume")) {
+        if (notice.cause.matches("waiting for a choice: (volume|the data) .*")) {
             choose(notice);
             return;
         }
@@ -142,12 +151,14 @@ public final class VolumeWorld {
         }
     }
 
-    /// Of the commands in the remedy, types the one that names the host with the database's rows.
+    /// Of the commands in the remedy, types the one that names the host with the database's rows,
+    /// or that leaves the host to the operator.
     private void choose(Notice notice) {
         String node = "/nodes/" + oracle.hostWithRows(VolumeOperations.VOLUME).node.text();
         String host = operator.read(node).asObj().obj("Description").str("Hostname");
-        Violation.unless(notice.remedy.contains("move " + notice.service + ".1 " + host + "`"),
-                "no command leads to the rows: " + notice);
+        String move = "move " + notice.service + ".1 ";
+        Violation.unless(notice.remedy.replace(move + "NODE", move + host)
+                .contains(move + host + "`"), "no command leads to the rows: " + notice);
         operator.ask("POST", "/services/" + notice.service + "/move?slot=1&node=" + host,
                 Json.obj());
     }

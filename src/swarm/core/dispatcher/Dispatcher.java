@@ -268,7 +268,7 @@ public final class Dispatcher implements ControlLoop {
         register(latestView, moment);
         lostHosts.decide(latestView, sessions, moment.nowMs(), changes);
         markSilentDown(latestView, moment, changes);
-        describe(latestView, changes);
+        describe(latestView, moment, changes);
         statuses(latestView, moment, changes);
         orphans(latestView, moment, changes);
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
@@ -432,12 +432,21 @@ public final class Dispatcher implements ControlLoop {
         markBusy(agent.node(), NodeSession::membershipChanged);
     }
 
-    private void describe(View latestView, List<Change> changes) {
+    /// Ends after a node that reports moves, because the next one may report the same slots.
+    private void describe(View latestView, Moment moment, List<Change> changes) {
         Peers.Numbers numbers = new Peers.Numbers(latestView);
         for (Map.Entry<NodeId, NodeSession> entry : busy.entrySet()) {
-            if (entry.getValue().pending() && changes.size() < BATCH_CHANGES) {
-                latestView.node(entry.getKey()).flatMap(entry.getValue()::takeNode)
+            NodeSession session = entry.getValue();
+            if (session.pending() && changes.size() < BATCH_CHANGES) {
+                Optional<Node> stored = latestView.node(entry.getKey());
+                stored.flatMap(session::takeNode)
                         .ifPresent(node -> changes.add(new Change.Update(numbers.assign(node))));
+                List<Change> moves = stored.map(node ->
+                        session.laterMoves(node, latestView, moment.wallClock())).orElse(List.of());
+                changes.addAll(moves);
+                if (!moves.isEmpty()) {
+                    return;
+                }
             }
         }
     }

@@ -1,5 +1,6 @@
 package swarm.core.dispatcher;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,11 +15,14 @@ import swarm.core.model.NodeProblems;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.core.model.WantedTask;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.DependencyUse;
 import swarm.core.routes.RoutePublisher;
 import swarm.core.routes.SessionRoutes;
+import swarm.core.store.Change;
 import swarm.core.store.View;
+import swarm.core.volumes.LaterMoves;
 import swarm.runtime.Invariant;
 
 /// The session of one agent: the node's description, the assignments sent, and the statuses that
@@ -45,6 +49,9 @@ final class NodeSession {
     /// The last description of the machine, and whether it has to be written to the store.
     private Node.Description description;
     private boolean untold = true;
+
+    /// The tasks that the agent had when it registered.
+    private final Optional<List<WantedTask>> formerTasks;
 
     /// Whether the node was lost repeatedly and must stay connected for longer. Until then it keeps
     /// its tasks but gets no new ones.
@@ -92,6 +99,7 @@ final class NodeSession {
         this.node = agent.node();
         this.addr = addr;
         this.description = register.description();
+        this.formerTasks = register.tasks();
         this.routes = new SessionRoutes(publisher, id, node);
     }
 
@@ -187,6 +195,12 @@ final class NodeSession {
                 .withStatus(new Node.Status(state(),
                         NodeProblems.message(description, suppressed), addr));
         return wanted.equals(stored) ? Optional.empty() : Optional.of(wanted);
+    }
+
+    /// Returns what follows from the agent's tasks if this is its first session after a restore.
+    List<Change> laterMoves(Node stored, View view, Instant now) {
+        return formerTasks.filter(_ -> LaterMoves.isMarked(stored))
+                .map(tasks -> new LaterMoves(stored, tasks, view, now).changes()).orElse(List.of());
     }
 
     /// Every session begins by catching up. That is not stored for a node that has stayed up, so a

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
@@ -23,6 +24,15 @@ record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
 
     static Refusal awaits(NodeId node, Problem problem) {
         return new Refusal(problem.cause(), List.of(), Optional.of(new Pin(node, problem)));
+    }
+
+    /// Returns the refusal of a task whose home is ready, while a worker may still report a move.
+    static Refusal awaitsReport(NodeId home, Node worker) {
+        String name = worker.description().hostname();
+        Problem problem = Problem.Kind.UNHEARD.about(name, "waiting until " + name
+                + " is back or down, as it may have had this task after the swarm's backup");
+        return new Refusal(problem.cause(), List.of(Need.node(worker.id())),
+                Optional.of(new Pin(home, problem)));
     }
 
     /// Returns the task's status with this reason.

@@ -28,6 +28,7 @@ import swarm.core.store.Snapshot;
 import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
+import swarm.core.volumes.LaterMoves;
 import swarm.core.volumes.RestoredHost;
 import swarm.io.disk.Disk;
 import swarm.io.disk.Seal;
@@ -124,10 +125,15 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
                 .filter(id -> backup.node(id).isPresent());
     }
 
-    /// Returns the state of the backup, with this machine as a node.
+    /// Returns the state of the backup, with this machine as a node, and the workers marked.
     public static View withNode(View backup, NodeState self, RestoredHost host, Instant now) {
-        Transaction admission = Transaction.of(admit(backup, self, host, now));
-        return Store.apply(backup, backup.index() + 1, new Command(now, List.of(admission))).view();
+        View admitted = apply(backup, admit(backup, self, host, now), now);
+        return apply(admitted, LaterMoves.markWorkers(admitted), now);
+    }
+
+    private static View apply(View view, List<Change> changes, Instant now) {
+        return Store.apply(view, view.index() + 1,
+                new Command(now, List.of(Transaction.of(changes)))).view();
     }
 
     /// A machine that still has its key keeps its settings and its description.

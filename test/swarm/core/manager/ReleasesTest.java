@@ -164,7 +164,7 @@ class ReleasesTest {
     private void register(String id, String version) {
         Node node = ROWS.node(new NodeId(id)).orElseThrow();
         releases.onAgent(new ManagerInput.FromAgent(new AgentId(node.id(), version), "",
-                new AgentMessage.Register(node.description(), version)));
+                new AgentMessage.Register(node.description(), version, Optional.empty())));
     }
 
     private static String inspected(SingleManager leader, long token) throws JsonException {
@@ -188,7 +188,7 @@ class ReleasesTest {
         long token = 10;
         for (String version : List.of("0.13.0", Program.VERSION)) {
             leader.step(new ManagerInput.FromAgent(new AgentId(worker.id(), version), "",
-                    new AgentMessage.Register(worker.description(), version)));
+                    new AgentMessage.Register(worker.description(), version, Optional.empty())));
             assertEquals(version.equals("0.13.0") ? "[0.13.0, " + Program.VERSION + "]" : "[, ]",
                     inspected(leader, token++));
         }

@@ -1,0 +1,127 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Epoch;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.Slot;
+import swarm.core.model.TaskId;
+import swarm.core.model.TaskState;
+import swarm.core.model.WantedTask;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.core.slots.SlotState;
+import swarm.core.store.Change;
+import swarm.core.volumes.LaterMoves;
+
+/// A swarm that is restored from a backup in which `db` runs on `n9`.
+class LaterMovesTest {
+    private static final WantedTask LATER = new WantedTask("db/1", new TaskId("later"), true);
+    private static final String OLD = "waiting for a choice: the data on n9 (volume rows1) may be "
+            + "old, because the task ";
+
+    private DataFixture db = new DataFixture("", "");
+    private LeaderFixture leader = restored();
+
+    private LeaderFixture restored() {
+        db.leader.write(new Change.Update(db.leader.view.cluster().orElseThrow()
+                .withEpoch(new Epoch(2, "", "", db.leader.wallClock()))));
+        db.leader.write(LaterMoves.markWorkers(db.leader.view).toArray(Change[]::new));
+        db.leader.elect();
+        return db.leader;
+    }
+
+    private List<Change> changes(NodeId id, Instant now, WantedTask... tasks) {
+        return new LaterMoves(leader.view.node(id).orElseThrow(), List.of(tasks), leader.view, now)
+                .changes();
+    }
+
+    private void register(NodeId id, WantedTask... tasks) {
+        leader.apply(changes(id, leader.wallClock(), tasks).toArray(Change[]::new));
+        Node node = leader.view.node(id).orElseThrow();
+        leader.write(new Change.Update(
+                node.withDescription(node.description().withProblems(List.of()))));
+    }
+
+    private void assertWaits(String cause) {
+        db.run(5_000);
+        leader.elect();
+        leader.pass(3_600_000);
+        assertEquals(List.of(), db.running());
+        assertEquals(cause, db.pending().status().err());
+    }
+
+    private void assertRunsAfterMoveTo(NodeId node) {
+        leader.write(SlotState.of(leader.view.service(DataFixture.DB).orElseThrow(),
+                Slot.of(db.first), leader.view).withHome(leader.view.node(node).orElseThrow())
+                .save().orElseThrow());
+        db.run(5_000);
+        db.assertRunsOn(node);
+    }
+
+    @Test void taskThatHasStayedGoesOn() {
+        register(db.spare);
+        register(db.home, WantedTask.of(db.first));
+        db.run(5_000);
+        assertEquals(db.first.id(), db.assertRunsOn(db.home).id());
+    }
+
+    @Test void laterTaskAtTheHomeIsNoMove() {
+        assertEquals(List.of(), changes(db.home, leader.wallClock(),
+                new WantedTask("db/1", LATER.id(), false)));
+    }
+
+    @Test void slotWaitsIfItsHomeHasNoTaskOfIt() {
+        register(db.home);
+        register(db.spare);
+        assertWaits(OLD + "stopped there after the swarm's backup");
+        assertRunsAfterMoveTo(db.home);
+    }
+
+    @Test void laterNodeIsNamedIfItReportsLast() {
+        register(db.home);
+        register(db.spare, LATER);
+        assertWaits(OLD + "ran on n1 after the swarm's backup");
+        assertRunsAfterMoveTo(db.spare);
+    }
+
+    @Test void laterNodeIsNamedIfItReportsFirst() {
+        register(db.spare, LATER);
+        register(db.home);
+        assertWaits(OLD + "ran on n1 after the swarm's backup");
+    }
+
+    @Test void taskThatWasNotStartedOrIsInTheBackupIsNoMove() {
+        assertEquals(List.of(), changes(db.spare, leader.wallClock(),
+                new WantedTask("db/1", LATER.id(), false), WantedTask.of(db.first),
+                new WantedTask("no slot", LATER.id(), true)));
+    }
+
+    @Test void lateNodeSpeaksOnlyForItsOwnHomes() {
+        Instant late = leader.wallClock().plus(Duration.ofDays(2));
+        assertEquals(List.of(), changes(db.spare, late, LATER));
+        assertEquals(1, changes(db.home, late).size());
+    }
+
+    @Test void slotThatMayLeaveItsDataDoesNotWait() {
+        db = new DataFixture("", DataFixture.LOCAL);
+        leader = restored();
+        assertEquals(List.of(), changes(db.home, leader.wallClock()));
+        assertEquals(List.of(), changes(db.spare, leader.wallClock(), LATER));
+    }
+
+    @Test void newTaskWaitsUntilEachWorkerIsBackOrDown() {
+        register(db.home, WantedTask.of(db.first));
+        leader.report(db.first, TaskState.FAILED);
+        db.run(10_000);
+        assertTrue(db.pending().status().err().startsWith("waiting until n1 is back or down"));
+        leader.setStatus(db.spare, Node.State.DOWN);
+        db.run(5_000);
+        db.assertRunsOn(db.home);
+    }
+}
