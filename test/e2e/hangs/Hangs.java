@@ -13,9 +13,10 @@ final class Hangs {
     /// More than a lane of the agent has places, on each of two hosts.
     private static final String MANY = "--replicas 20 --constraint node.hostname!=node2 ";
     private static final String SLEEP = " busybox:lab sleep 1d";
+    /// The mount has only the script and its signals, so the tasks may leave a drained host.
     private static final String LOGGED = "--constraint node.hostname!=node2 --replicas 2 "
             + "--log-driver fluentd --log-opt fluentd-address=" + SERVER + ":5000 --mount "
-            + "type=bind,src=DIR,dst=/d busybox:lab sh /d/loud.sh";
+            + "type=bind,src=DIR,dst=/d --label swarm.data=none busybox:lab sh /d/loud.sh";
     private static final String HUNG_CONTAINERS = "node1.*containers of waits hang";
 
     /// The small form of the share's rows, for the gate. The tasks of `waits` go to all managers.
