@@ -48,7 +48,7 @@ class StackUpgradeSoak extends StackHosts {
         deploy(2);
     }
 
-    /// The kernel takes over only when it is asked to: it passes by rules that close a port.
+    /// The kernel takes over only when it is asked to, and the rule of a port still closes it.
     private void awaitKernel(Lab manager) throws IOException {
         List<String> client = net.addStranger(TrafficLab.CLIENT);
         String ask = "timeout 2 busybox wget -qO- http://" + net.address(2) + ":8010";
@@ -56,6 +56,10 @@ class StackUpgradeSoak extends StackHosts {
         assertEquals("", TestNetwork.sh(client, ask).text());
         assertTrue(manager.swarm("status").out().contains("--port-forwarding kernel"));
         manager.swarm("update", "--port-forwarding", "kernel").ok();
-        Lab.await("the kernel forwards", () -> TestNetwork.sh(client, ask).text().equals("secret"));
+        Lab.await("the kernel forwards",
+                () -> net.sh(2, "iptables-save -t nat").contains("8010"));
+        assertEquals("", TestNetwork.sh(client, ask).text());
+        net.sh(2, "iptables -D INPUT -p tcp --dport 8010 -j DROP");
+        Lab.await("the port is open", () -> TestNetwork.sh(client, ask).text().equals("secret"));
     }
 }
