@@ -280,7 +280,7 @@ class AgentLinkTest {
         agent.link.redial(Optional.of(manager.addr()));
         agent.awaitPut();
         AgentMessage.ToAgent word = new AgentMessage.HeartbeatAck("s", 1_000);
-        Lab.await("the manager has the link too", () -> manager.agentLinks.send(M1.node(), word));
+        Lab.await("the manager has the link too", () -> manager.agentLinks.isConnected(M1.node()));
         for (int i = 0; i < 1_000; i++) {
             manager.agentLinks.send(M1, word);
         }

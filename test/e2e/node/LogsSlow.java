@@ -28,8 +28,8 @@ class LogsSlow {
     /// Prints its node on both streams and keeps running.
     static final String SAY = "echo out-$NODE; echo err-$NODE >&2; exec sleep 1000002";
 
-    /// With the short heartbeat a stall of a second causes an election. As in Docker, a node is
-    /// then not available for logs until it has found the new leader.
+    /// With the short heartbeat a stall of a second causes an election, and a node that needs
+    /// long to find the new leader is not available for logs.
     @Test
     void linesAreNamedTimedAndCountedForTasksOfOtherNodes() throws IOException {
         try (TestCluster cluster = TestCluster.withDefaults(2, 1)) {

@@ -2,7 +2,6 @@ package swarm.io.transport;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,8 +28,8 @@ public final class AgentLinks {
 
     /// The newest link of each connected agent.
     private final Map<AgentId, Connection> callers = new ConcurrentHashMap<>();
-    /// Set once, by `onLinkChange`.
-    private volatile Consumer<NodeId> linkChanged = _ -> { };
+    /// Set once, by `onNewLink`.
+    private volatile Consumer<NodeId> linked = _ -> { };
 
     /// `manager` receives the agents' messages, and may wait for room.
     public AgentLinks(Consumer<ManagerInput> manager) {
@@ -48,10 +47,10 @@ public final class AgentLinks {
         }
     }
 
-    /// Sets the listener for a node that has a new link, or has lost its last one. Earlier messages
-    /// to that node may be lost. The listener must not wait.
-    void onLinkChange(Consumer<NodeId> listener) {
-        linkChanged = listener;
+    /// Sets the listener for a node that has a new link. Earlier messages to that node may be
+    /// lost. The listener must not wait.
+    void onNewLink(Consumer<NodeId> listener) {
+        linked = listener;
     }
 
     /// Opens a link within this process, for the agent of the manager's own node.
@@ -92,16 +91,13 @@ public final class AgentLinks {
                 .ifPresent(connection -> connection.out.put(message));
     }
 
-    /// Sends a message to every agent that is connected as the node;
-    /// returns false if there is none.
-    public boolean send(NodeId node, AgentMessage.ToAgent message) {
-        List<AgentId> there = callers.keySet().stream()
-                .filter(agent -> agent.node().equals(node)).toList();
-        there.forEach(agent -> send(agent, message));
-        return !there.isEmpty();
+    /// Sends a message to every agent that is connected as the node.
+    public void send(NodeId node, AgentMessage.ToAgent message) {
+        callers.keySet().stream().filter(agent -> agent.node().equals(node))
+                .forEach(agent -> send(agent, message));
     }
 
-    boolean isConnected(NodeId node) {
+    public boolean isConnected(NodeId node) {
         return callers.keySet().stream().anyMatch(agent -> agent.node().equals(node));
     }
 
@@ -127,7 +123,7 @@ public final class AgentLinks {
             older.older.ifPresent(oldest -> oldest.out.close());
             older.older = Optional.empty();
         });
-        linkChanged.accept(agent.node());
+        linked.accept(agent.node());
     }
 
     /// Connections can arrive out of order: an outdated one may replace the current one and close
@@ -139,7 +135,6 @@ public final class AgentLinks {
             connection.older.ifPresent(older -> older.out.close());
         }
         if (!callers.containsKey(agent)) {
-            linkChanged.accept(agent.node());
             manager.accept(new ManagerInput.AgentDisconnected(agent));
         }
     }

@@ -27,12 +27,13 @@ import swarm.io.wire.Link;
 /// it need not be reachable itself.
 ///
 /// A request can be lost with its link, so it is repeated on each new link of the node. Only the
-/// first delivery is accepted. A node that is down, or has no link, has refused.
+/// first delivery is accepted. A node that is down, or has no link at a check, has refused. It gets
+/// that time because an agent is briefly without a link after an election or a cut.
 ///
 /// Threads: the thread that wants the stream waits for the node and reads the node's link. The
 /// thread that accepted the link keeps it open until the first one has finished.
 public final class StreamBroker {
-    /// The interval at which a wait looks for nodes that have gone down.
+    /// The interval at which a wait looks for nodes that are down or have no link.
     private static final long CHECK_MS = 1_000;
 
     private final Supplier<String> addr;
@@ -58,8 +59,7 @@ public final class StreamBroker {
         this.agents = agents;
         this.isDown = isDown;
         this.random = random;
-        agents.onLinkChange(node ->
-                awaited.forEach((stream, expected) -> ask(node, stream, expected)));
+        agents.onNewLink(node -> awaited.values().forEach(expected -> ask(node, expected)));
     }
 
     /// Sends a request to these nodes, and reads what the first one that connects delivers. The
@@ -78,7 +78,7 @@ public final class StreamBroker {
                 new CountDownLatch(1));
         awaited.put(stream, expected);
         try {
-            nodes.forEach(node -> ask(node, stream, expected));
+            nodes.forEach(node -> ask(node, expected));
             reader.handle(awaitLink(stream, expected, connectMs));
         } catch (ExecutionException | TimeoutException e) {
             return false;
@@ -98,19 +98,16 @@ public final class StreamBroker {
             try {
                 return expected.link().get(CHECK_MS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException notYet) {
-                expected.nodes().stream().filter(isDown).forEach(node -> refuse(node, stream));
+                expected.nodes().stream().filter(node -> isDown.test(node) || !reaches(node))
+                        .forEach(node -> refuse(node, stream));
             }
         }
         return expected.link().get(leftMs, TimeUnit.MILLISECONDS);
     }
 
-    private void ask(NodeId node, String stream, Subscription expected) {
-        if (!expected.nodes().contains(node)) {
-            return;
-        }
-        boolean sent = agents.send(node, expected.request());
-        if (!sent) {
-            refuse(node, stream);
+    private void ask(NodeId node, Subscription expected) {
+        if (expected.nodes().contains(node)) {
+            agents.send(node, expected.request());
         }
     }
 

@@ -56,7 +56,9 @@ record LatestImage(StreamBroker streams, View view) {
 
     /// Returns the manager's image, if it has one.
     private List<ImageChoice.Candidate> ask(Node manager, String name, long linkMs) {
-        Time.poll(Time.now() + linkMs, POLL_MS, () -> streams.reaches(manager.id()));
+        if (!Time.poll(Time.now() + linkMs, POLL_MS, () -> streams.reaches(manager.id()))) {
+            return List.of();
+        }
         List<ImageChoice.Candidate> found = new ArrayList<>();
         StreamBroker.Handler reader = link -> {
             String[] words = new String(link.receive(), StandardCharsets.UTF_8).split(" ");

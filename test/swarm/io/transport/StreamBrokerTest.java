@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,13 +23,15 @@ import swarm.io.wire.FrameChannel;
 @Timeout(60)
 class StreamBrokerTest {
     private static final NodeId NODE = new NodeId("n1");
+    private static final NodeId AWAY = new NodeId("away");
 
     private final AgentLinks agents = new AgentLinks(_ -> { });
-    private volatile boolean isDown;
+    /// The broker's look at the nodes waits until a test completes this.
+    private final CompletableFuture<Boolean> isDown = new CompletableFuture<>();
     private final StreamBroker broker =
-            new StreamBroker(() -> "", agents, _ -> isDown, new Random(1));
+            new StreamBroker(() -> "", agents, _ -> isDown.join(), new Random(1));
     private final FutureTask<Boolean> delivered = new FutureTask<>(() ->
-            broker.receive(List.of(NODE, new NodeId("away")),
+            broker.receive(List.of(AWAY, NODE),
                     (stream, addr) -> new AgentMessage.SendImage(stream, addr, "app", false),
                     Long.MAX_VALUE, _ -> { }));
     private FrameChannel link;
@@ -36,7 +39,7 @@ class StreamBrokerTest {
 
     @BeforeEach
     void ask() throws Exception {
-        link = connect();
+        link = connect(NODE);
         Lab.await("the node has a link", () -> broker.reaches(NODE));
         Thread.startVirtualThread(delivered);
         request = (AgentMessage.SendImage) AgentMessage.ToAgent.fromBytes(link.receive());
@@ -44,6 +47,7 @@ class StreamBrokerTest {
 
     @AfterEach
     void close() {
+        isDown.complete(false);
         delivered.cancel(true);
         link.close();
         agents.close();
@@ -52,28 +56,37 @@ class StreamBrokerTest {
     @Test
     void waitEndsWhenAllAskedNodesHaveRefused() throws Exception {
         broker.refuse(NODE, request.stream());
+        broker.refuse(AWAY, request.stream());
         assertFalse(delivered.get());
     }
 
     @Test
     void waitEndsWhenTheNodeLosesItsLink() throws Exception {
+        isDown.complete(false);
         link.close();
         assertFalse(delivered.get());
     }
 
     @Test
     void waitEndsWhenTheNodeIsDownThoughItsLinkIsOpen() throws Exception {
-        isDown = true;
+        isDown.complete(true);
         assertFalse(delivered.get());
     }
 
     @Test
     void requestIsRepeatedOnANewLink() throws Exception {
-        assertEquals(request, AgentMessage.ToAgent.fromBytes(connect().receive()));
+        assertEquals(request, AgentMessage.ToAgent.fromBytes(connect(NODE).receive()));
     }
 
-    private FrameChannel connect() throws IOException {
-        FrameChannel opened = agents.connectLocalAgent(NODE, "");
+    @Test
+    void nodeThatConnectsRightAfterTheRequestGetsIt() throws Exception {
+        try (FrameChannel late = connect(AWAY)) {
+            assertEquals(request, AgentMessage.ToAgent.fromBytes(late.receive()));
+        }
+    }
+
+    private FrameChannel connect(NodeId node) throws IOException {
+        FrameChannel opened = agents.connectLocalAgent(node, "");
         opened.send("boot".getBytes(StandardCharsets.US_ASCII));
         return opened;
     }
