@@ -200,7 +200,7 @@ final class NodeSession {
     /// Returns what follows from the agent's tasks if this is its first session after a restore.
     List<Change> laterMoves(Node stored, View view, Instant now) {
         return formerTasks.filter(_ -> LaterMoves.isMarked(stored))
-                .map(tasks -> new LaterMoves(stored, tasks, view, now).changes()).orElse(List.of());
+                .map(tasks -> new LaterMoves(stored, view).fromTasks(tasks, now)).orElse(List.of());
     }
 
     /// Every session begins by catching up. That is not stored for a node that has stayed up, so a

@@ -27,10 +27,13 @@ record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
     }
 
     /// Returns the refusal of a task whose home is ready, while a worker may still report a move.
-    static Refusal awaitsReport(NodeId home, Node worker) {
+    static Refusal awaitsReport(NodeId home, Node worker, View view) {
         String name = worker.description().hostname();
-        Problem problem = Problem.Kind.UNHEARD.about(name, "waiting until " + name
-                + " is back or down, as it may have had this task after the swarm's backup");
+        Problem problem = Problem.Kind.DATA_AWAITED.about(name, "waiting for " + name
+                + ", because the task may have moved there after the swarm's backup")
+                .withRemedy("If " + name + " does not return by itself, run there the command that "
+                        + "`swarm join-token worker` prints. If it is lost, run `swarm node rm "
+                        + view.nameOrId(worker) + "`.");
         return new Refusal(problem.cause(), List.of(Need.node(worker.id())),
                 Optional.of(new Pin(home, problem)));
     }

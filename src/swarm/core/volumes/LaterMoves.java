@@ -5,26 +5,29 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import swarm.core.model.Cluster;
+import swarm.core.model.Epoch;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.SlotRoles;
-import swarm.core.model.Task;
 import swarm.core.model.WantedTask;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 
 /// Finds the slots that have left their home after the backup from which the swarm was restored.
-/// They would otherwise start on the old copy of their data.
+/// They would otherwise start on the old copy of their data. Each instance has what one node knows.
 ///
-/// The restore marks the workers, because only they remember the time after the backup. The first
+/// The restore marks the workers, because they remember the time after the backup. The first
 /// registration of each one removes its mark, and names the tasks that it has. A pinned slot loses
-/// its home if another node has started its task, or if the home no longer has one. It then waits
-/// for `service move`. The word of a worker moves nothing, since a task brings secrets.
+/// its home if another node has started its task, or if the home no longer has one. So it does if
+/// the restored host has a new copy of its volume. It then waits for `service move`. The word of a
+/// worker moves nothing: it may be outdated too, and a task brings secrets.
 ///
-/// Limit: a move is missed if neither of its nodes was a worker that is up in the backup.
-public record LaterMoves(Node node, List<WantedTask> tasks, View view, Instant now) {
+/// Limit: a move is missed if it went to a node that is neither marked nor the restored host,
+/// unless the home is marked and has the task in the backup.
+public record LaterMoves(Node node, View view) {
     /// A node that returns later than this after the restore stops no task elsewhere. That task
     /// has the newer data by then, and the leader may have deleted the node's own old tasks.
     private static final Duration LATE = Duration.ofDays(1);
@@ -44,29 +47,41 @@ public record LaterMoves(Node node, List<WantedTask> tasks, View view, Instant n
         return Problem.Kind.UNHEARD.isIn(node.description().problems());
     }
 
-    /// Returns a worker that may still report a move. No pinned task is placed until then.
-    public static Optional<Node> awaited(View view) {
-        if (view.cluster().filter(cluster -> cluster.epoch().isForced()).isEmpty()) {
+    /// Returns a worker for whose report the slot's first task on the restored host waits. That
+    /// host remembers nothing. A worker that is down may only lack the manager's new address.
+    public static Optional<Node> awaitedBy(SlotState slot) {
+        Epoch epoch = slot.view().cluster().map(Cluster::epoch).orElse(Epoch.NONE);
+        boolean isOnRestoredHost =
+                epoch.isForced() && slot.record().node().text().equals(epoch.by());
+        boolean hasRunSince = slot.tasks().stream()
+                .anyMatch(task -> task.hasRun() && task.createdAt().isAfter(epoch.since()));
+        if (!isOnRestoredHost || hasRunSince || !slot.isPinned(slot.ownTask())) {
             return Optional.empty();
         }
-        return view.nodes().stream().filter(node -> isMarked(node) && !node.down()).findFirst();
+        return slot.view().nodes().stream().filter(LaterMoves::isMarked).findFirst();
     }
 
-    /// Returns the changes that follow from the tasks of a marked node, one for each slot.
-    public List<Change> changes() {
-        String hostname = node.description().hostname();
+    /// Returns the changes that follow from the tasks of a marked node.
+    public List<Change> fromTasks(List<WantedTask> tasks, Instant now) {
         boolean isLate = now.isAfter(view.cluster().orElseThrow().epoch().since().plus(LATE));
-        return (isLate ? left() : Stream.concat(arrived(), left()))
-                .map(slot -> withUnknownHome(slot, hostname))
-                .flatMap(slot -> slot.save().stream()).toList();
+        return withUnknownHome(isLate ? left(tasks) : Stream.concat(arrived(tasks), left(tasks)),
+                node.description().hostname());
+    }
+
+    /// Returns the changes that follow from the volumes that the restored host has got after the
+    /// backup. Such a copy may be a stray one, so a home that will report decides instead.
+    public List<Change> fromVolumes(List<String> added, String hostname) {
+        Stream<SlotRecord> homes = view.slotRecords().stream()
+                .filter(record -> record.volumes().stream().anyMatch(added::contains));
+        return withUnknownHome(pinnedElsewhere(homes).filter(slot -> !isWantedAtMarkedHome(slot)),
+                hostname);
     }
 
     /// Returns the slots of other homes that have started a task here after the backup.
-    private Stream<SlotState> arrived() {
-        return tasks.stream().filter(task -> task.mayStart() && !isStartedInBackup(task))
-                .map(WantedTask::slot).distinct().flatMap(key -> view.slotRecord(key).stream())
-                .filter(record -> !record.node().equals(node.id()))
-                .flatMap(record -> pinned(record).stream());
+    private Stream<SlotState> arrived(List<WantedTask> tasks) {
+        return pinnedElsewhere(tasks.stream()
+                .filter(task -> task.mayStart() && !isStartedInBackup(task))
+                .map(WantedTask::slot).distinct().flatMap(key -> view.slotRecord(key).stream()));
     }
 
     /// A task that the leader has stopped is older than the backup too.
@@ -76,15 +91,21 @@ public record LaterMoves(Node node, List<WantedTask> tasks, View view, Instant n
     }
 
     /// Returns the slots of this home that have a task here in the backup, and none now.
-    private Stream<SlotState> left() {
+    private Stream<SlotState> left(List<WantedTask> tasks) {
         List<String> kept = tasks.stream().map(WantedTask::slot).toList();
         return view.slotRecordsOn(node.id()).stream().filter(record -> !kept.contains(record.key()))
-                .flatMap(record -> pinned(record).stream())
-                .filter(slot -> slot.tasks().stream().anyMatch(this::isWantedHere));
+                .flatMap(record -> pinned(record).stream()).filter(this::isWantedAtMarkedHome);
     }
 
-    private boolean isWantedHere(Task task) {
-        return task.wanted() && task.isOn(node);
+    private boolean isWantedAtMarkedHome(SlotState slot) {
+        return view.node(slot.record().node()).filter(LaterMoves::isMarked).filter(home ->
+                slot.tasks().stream().anyMatch(task -> task.wanted() && task.isOn(home)))
+                .isPresent();
+    }
+
+    private Stream<SlotState> pinnedElsewhere(Stream<SlotRecord> records) {
+        return records.filter(record -> !record.node().equals(node.id()))
+                .flatMap(record -> pinned(record).stream());
     }
 
     private Optional<SlotState> pinned(SlotRecord record) {
@@ -95,8 +116,10 @@ public record LaterMoves(Node node, List<WantedTask> tasks, View view, Instant n
                 .filter(slot -> slot.isPinned(slot.ownTask()));
     }
 
-    private static SlotState withUnknownHome(SlotState slot, String reporter) {
-        return slot.withRecord(slot.record().withUnknownHome(slot.ownTask(), reporter))
-                .withRoles(slot.roles().withHome(SlotRoles.HomeState.NONE));
+    private static List<Change> withUnknownHome(Stream<SlotState> slots, String reporter) {
+        return slots.flatMap(slot -> slot
+                .withRecord(slot.record().withUnknownHome(slot.ownTask(), reporter))
+                .withRoles(slot.roles().withHome(SlotRoles.HomeState.NONE)).save().stream())
+                .toList();
     }
 }

@@ -26,6 +26,17 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         return named.size() == 1 ? Optional.of(named.getFirst()) : Optional.empty();
     }
 
+    /// Returns the local volumes of this host of which the backup knows nothing on its `node`.
+    public List<String> addedVolumes(Optional<Node> node, View backup) {
+        return volumes.keySet().stream().filter(name -> volumes.get(name).isPlain())
+                .filter(name -> node.filter(old -> knows(name, old, backup)).isEmpty()).toList();
+    }
+
+    private static boolean knows(String volume, Node node, View backup) {
+        return backup.volume(node.id(), volume).isPresent()
+                || !backup.slotRecordsWithVolume(volume, node.id()).isEmpty();
+    }
+
     /// Returns the changes that create `self` as the successor of the former node.
     public List<Change> succeed(Node former, Node self, View backup) {
         Node node = successor(former, self);

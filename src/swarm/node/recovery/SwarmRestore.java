@@ -93,10 +93,14 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
     /// Returns the `--data-path-addr` of this machine's node in the backup. Empty if there was
     /// none, or if the machine no longer has that address.
     private static String formerDataPath(View backup, NodeId self, RestoredHost host) {
-        return backup.node(self).or(() -> host.formerNode(backup))
+        return former(backup, self, host)
                 .flatMap(node -> node.description().dataPath()).filter(DataPath::fixed)
                 .map(DataPath::address)
                 .filter(address -> AdvertiseAddress.bindable(address).equals(address)).orElse("");
+    }
+
+    private static Optional<Node> former(View backup, NodeId self, RestoredHost host) {
+        return backup.node(self).or(() -> host.formerNode(backup));
     }
 
     /// Returns a warning if the host's former node had a data path of its own, such as a VPN, and
@@ -125,10 +129,13 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
                 .filter(id -> backup.node(id).isPresent());
     }
 
-    /// Returns the state of the backup, with this machine as a node, and the workers marked.
+    /// Returns the state of the backup, with this machine as a node; see also `LaterMoves`.
     public static View withNode(View backup, NodeState self, RestoredHost host, Instant now) {
         View admitted = apply(backup, admit(backup, self, host, now), now);
-        return apply(admitted, LaterMoves.markWorkers(admitted), now);
+        View marked = apply(admitted, LaterMoves.markWorkers(admitted), now);
+        List<String> added = host.addedVolumes(former(backup, self.node(), host), backup);
+        return apply(marked, new LaterMoves(marked.node(self.node()).orElseThrow(), marked)
+                .fromVolumes(added, host.hostname()), now);
     }
 
     private static View apply(View view, List<Change> changes, Instant now) {

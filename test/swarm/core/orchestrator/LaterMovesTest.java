@@ -1,44 +1,49 @@
 package swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Epoch;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Slot;
+import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.core.model.Volume;
 import swarm.core.model.WantedTask;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.volumes.LaterMoves;
+import swarm.core.volumes.RestoredHost;
 
 /// A swarm that is restored from a backup in which `db` runs on `n9`.
 class LaterMovesTest {
     private static final WantedTask LATER = new WantedTask("db/1", new TaskId("later"), true);
     private static final String OLD = "waiting for a choice: the data on n9 (volume rows1) may be "
-            + "old, because the task ";
+            + "old, because ";
 
     private DataFixture db = new DataFixture("", "");
     private LeaderFixture leader = restored();
 
     private LeaderFixture restored() {
         db.leader.write(new Change.Update(db.leader.view.cluster().orElseThrow()
-                .withEpoch(new Epoch(2, "", "", db.leader.wallClock()))));
+                .withEpoch(new Epoch(2, "", db.home.text(), db.leader.wallClock()))));
         db.leader.write(LaterMoves.markWorkers(db.leader.view).toArray(Change[]::new));
         db.leader.elect();
         return db.leader;
     }
 
     private List<Change> changes(NodeId id, Instant now, WantedTask... tasks) {
-        return new LaterMoves(leader.view.node(id).orElseThrow(), List.of(tasks), leader.view, now)
-                .changes();
+        return new LaterMoves(leader.view.node(id).orElseThrow(), leader.view)
+                .fromTasks(List.of(tasks), now);
     }
 
     private void register(NodeId id, WantedTask... tasks) {
@@ -79,21 +84,21 @@ class LaterMovesTest {
     @Test void slotWaitsIfItsHomeHasNoTaskOfIt() {
         register(db.home);
         register(db.spare);
-        assertWaits(OLD + "stopped there after the swarm's backup");
+        assertWaits(OLD + "the task stopped there after the swarm's backup");
         assertRunsAfterMoveTo(db.home);
     }
 
     @Test void laterNodeIsNamedIfItReportsLast() {
         register(db.home);
         register(db.spare, LATER);
-        assertWaits(OLD + "ran on n1 after the swarm's backup");
+        assertWaits(OLD + "n1 has had a copy after the swarm's backup");
         assertRunsAfterMoveTo(db.spare);
     }
 
     @Test void laterNodeIsNamedIfItReportsFirst() {
         register(db.spare, LATER);
         register(db.home);
-        assertWaits(OLD + "ran on n1 after the swarm's backup");
+        assertWaits(OLD + "n1 has had a copy after the swarm's backup");
     }
 
     @Test void taskThatWasNotStartedOrIsInTheBackupIsNoMove() {
@@ -115,13 +120,44 @@ class LaterMovesTest {
         assertEquals(List.of(), changes(db.spare, leader.wallClock(), LATER));
     }
 
-    @Test void newTaskWaitsUntilEachWorkerIsBackOrDown() {
+    @Test void firstTaskOnTheRestoredHostWaitsForEachWorker() {
         register(db.home, WantedTask.of(db.first));
         leader.report(db.first, TaskState.FAILED);
-        db.run(10_000);
-        assertTrue(db.pending().status().err().startsWith("waiting until n1 is back or down"));
         leader.setStatus(db.spare, Node.State.DOWN);
+        assertWaits("waiting for n1, because the task may have moved there after the swarm's "
+                + "backup");
+        leader.write(Change.Delete.of(leader.view.node(db.spare).orElseThrow()));
         db.run(5_000);
         db.assertRunsOn(db.home);
+    }
+
+    @Test void taskThatHasRunSinceTheRestoreWaitsForNoWorker() {
+        register(db.home, WantedTask.of(db.first));
+        register(db.spare);
+        leader.report(db.first, TaskState.FAILED);
+        db.run(10_000);
+        Task second = db.assertRunsOn(db.home);
+        leader.write(LaterMoves.markWorkers(leader.view).toArray(Change[]::new));
+        leader.report(second, TaskState.FAILED);
+        db.run(10_000);
+        db.assertRunsOn(db.home);
+    }
+
+    private List<Change> fromVolumeOnSpare(String name) {
+        RestoredHost host = new RestoredHost("n1",
+                new TreeMap<>(Map.of(name, Volume.Driver.of("", new TreeMap<>()))));
+        Node node = leader.view.node(db.spare).orElseThrow();
+        return new LaterMoves(node, leader.view)
+                .fromVolumes(host.addedVolumes(Optional.of(node), leader.view), "n1");
+    }
+
+    @Test void newCopyOnTheRestoredHostHoldsASlotWhoseHomeCannotTell() {
+        assertEquals(List.of(), fromVolumeOnSpare("rows1"));
+        leader.setStatus(db.home, Node.Availability.DRAIN);
+        db.run(5_000);
+        assertEquals(List.of(), fromVolumeOnSpare("other"));
+        leader.write(fromVolumeOnSpare("rows1").toArray(Change[]::new));
+        leader.setStatus(db.home, Node.Availability.ACTIVE);
+        assertWaits(OLD + "n1 has had a copy after the swarm's backup");
     }
 }
