@@ -340,8 +340,11 @@ final class VolumeOperations {
         world.settle();
         SimManager leader = world.cluster.leader().orElseThrow();
         View backup = leader.view();
-        move(1);
-        world.check("MOVE", false);
+        SimHost home = databaseHost();
+        while (databaseHost() == home) {
+            move(1);
+            world.check("MOVE", false);
+        }
         leader.host.restore(backup);
         operator.pass(AWAY_MS / 2);
         world.followRemedies("RESTORE_AFTER_MOVE", true);
