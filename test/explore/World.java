@@ -122,7 +122,7 @@ final class World {
     /// Ends the candidate of a move that something else has overtaken.
     void interruptFetch() {
         if (candidateFetches()) {
-            candidate = candidate.at(Stage.INTERRUPTED);
+            candidate = candidate.at(Stage.CANCELLED);
         }
     }
 
