@@ -257,10 +257,10 @@ public final class SimMembership {
         RpcRequest stopped = new RpcRequest.Leave(host.joinedMs, true);
         new SimRpc.Call(host, Protocol.ASK, new RpcRequest.Leave(host.joinedMs))
                 .sendToLeader(others, LEAVE_MS, reply -> {
-                    boolean known = reply.filter(RpcReply::done).isPresent();
-                    if (known) {
+                    if (reply.filter(SimMembership::isAccepted).isPresent()) {
                         world.oracle.onManagerStopped(host);
                     }
+                    boolean known = reply.filter(RpcReply::done).isPresent();
                     NodeId left = host.node;
                     endLeave(host, plan);
                     // A simulated host can only speak with the key that it has.
@@ -269,6 +269,11 @@ public final class SimMembership {
                                 .sendToLeader(others, LEAVE_MS, _ -> { });
                     }
                 });
+    }
+
+    /// Only a refusal, or no leader, excuses a manager that stops while raft counts it.
+    private static boolean isAccepted(RpcReply reply) {
+        return reply instanceof RpcReply.Result(var answer) && answer.status() < 300;
     }
 
     private void endLeave(SimHost host, LeavePlan plan) {
