@@ -1,9 +1,11 @@
 package swarm.core.scheduler;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Slot;
@@ -28,10 +30,19 @@ public final class MoveCheck {
 
     private static NodeInfo withOtherSlots(Node node, SlotState slot) {
         NodeInfo info = new NodeInfo(node);
-        slot.view().tasksOn(node.id()).stream()
-                .filter(task -> task.wanted() && !Slot.of(task).equals(slot.slot()))
+        rivals(node, slot).filter(task -> task.wanted() && !Slot.of(task).equals(slot.slot()))
                 .forEach(info::add);
         return info;
+    }
+
+    /// Returns the tasks that may keep the slot from a node. Those of other services can only take
+    /// its room, so most requests need not read them.
+    private static Stream<Task> rivals(Node node, SlotState slot) {
+        Collection<Task> onNode = slot.view().tasksOn(node.id());
+        boolean mayLackRoom =
+                NodeInfo.needsRoom(slot.nextTask()) || onNode.size() >= NodeInfo.TASKS_MAX;
+        return mayLackRoom ? onNode.stream()
+                : slot.view().tasksOf(slot.service().id()).stream().filter(task -> task.isOn(node));
     }
 
     /// Returns why the slot cannot move to the node, with the remedy; empty if it can.

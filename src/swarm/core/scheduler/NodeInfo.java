@@ -103,8 +103,12 @@ final class NodeInfo {
 
     /// Returns whether [Filter#ROOM] may admit more now that the task has stopped.
     boolean gainsRoomFrom(Task task) {
-        return active >= TASKS_MAX - 1 || !task.spec().reservations().equals(Resources.NONE)
-                || !hostPorts(task).isEmpty();
+        return active >= TASKS_MAX - 1 || needsRoom(task);
+    }
+
+    /// Returns whether the task reserves resources or host ports.
+    static boolean needsRoom(Task task) {
+        return !task.spec().reservations().equals(Resources.NONE) || !hostPorts(task).isEmpty();
     }
 
     /// Returns the number of the service's tasks on the node that should run or complete.
