@@ -17,7 +17,8 @@ import swarm.core.store.View;
 /// - A pinned slot leaves the node with its data only if that was removed.
 /// - Another slot leaves that node, or a node on which its task may still write, only if
 ///   that was drained, removed, excluded, or lost for long. A node that rejects it counts as lost.
-/// - A healthy task is stopped only for a prepared successor, in an update or after its wait.
+/// - A healthy task is stopped only for a prepared successor, in an update or after its wait. One
+///   on a lost node may also be given up when its successor has failed.
 /// - A node on which a slot has run is its home at once. Nothing leads back to the old one.
 ///
 /// [WriterOracle] checks the containers, and [AddressOracle] their addresses.
@@ -155,11 +156,18 @@ public final class DataOracle {
         }
         boolean succeeded = others.stream().anyMatch(other -> newer(other, task) && wanted(other)
                 && !other.state().before(TaskState.READY));
-        Violation.unless(succeeded,
+        Violation.unless(succeeded || isLostAndSuccessorFailed(slot),
                 task.containerName() + " was shut down, and no successor is prepared");
         boolean updated = !task.spec().equals(service.spec().taskTemplate());
         Violation.unless(updated || slot.awaited,
                 task.containerName() + " was shut down before its wait was over");
+    }
+
+    /// A task on a node that is down must not hold its slot in a version whose tasks fail.
+    private boolean isLostAndSuccessorFailed(Settled slot) {
+        return slot.node.down() && slot.awaited && last.tasksOf(slot.task.serviceId()).stream()
+                .anyMatch(other -> other.slot() == slot.task.slot() && newer(other, slot.task)
+                        && wanted(other) && other.state().terminal());
     }
 
     private boolean shared() {
