@@ -12,6 +12,7 @@ import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskStatus;
 import swarm.core.store.View;
+import swarm.core.volumes.LaterMoves;
 
 /// Why a task cannot be placed: the message for its status, and the changes that could help.
 record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
@@ -26,15 +27,18 @@ record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
         return new Refusal(problem.cause(), List.of(), Optional.of(new Pin(node, problem)));
     }
 
-    /// Returns the refusal of a task whose home is ready, while a worker may still report a move.
-    static Refusal awaitsReport(NodeId home, Node worker, View view) {
-        String name = worker.description().hostname();
+    /// Returns the refusal of a task whose home is ready, while a node may still report a move.
+    static Refusal awaitsReport(NodeId home, Node other, View view) {
+        String name = other.description().hostname();
+        String toReturn = LaterMoves.owesVolumes(other)
+                ? "On " + name + ", start Docker, run `swarm leave --force`, and join again."
+                : "If " + name + " does not return by itself, run there the command that "
+                        + "`swarm join-token worker` prints.";
         Problem problem = Problem.Kind.DATA_AWAITED.about(name, "waiting for " + name
                 + ", because the task may have moved there after the swarm's backup")
-                .withRemedy("If " + name + " does not return by itself, run there the command that "
-                        + "`swarm join-token worker` prints. If it is lost, run `swarm node rm "
-                        + view.nameOrId(worker) + "`.");
-        return new Refusal(problem.cause(), List.of(Need.node(worker.id())),
+                .withRemedy(toReturn + " If it is lost, run `swarm node rm -f "
+                        + view.nameOrId(other) + "`.");
+        return new Refusal(problem.cause(), List.of(Need.node(other.id())),
                 Optional.of(new Pin(home, problem)));
     }
 

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import swarm.core.model.Cluster;
 import swarm.core.model.Epoch;
 import swarm.core.model.Node;
+import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.SlotRoles;
@@ -19,49 +20,98 @@ import swarm.core.store.View;
 /// Finds the slots that have left their home after the backup from which the swarm was restored.
 /// They would otherwise start on the old copy of their data. Each instance has what one node knows.
 ///
-/// The restore marks the workers, because they remember the time after the backup. The first
-/// registration of each one removes its mark, and names the tasks that it has. A pinned slot loses
-/// its home if another node has started its task, or if the home no longer has one. So it does if
-/// the restored host has a new copy of its volume. It then waits for `service move`. The word of a
-/// worker moves nothing: it may be outdated too, and a task brings secrets.
+/// The restore marks the other nodes, and each one's report removes its mark:
 ///
-/// Limit: a move is missed if it went to a node that is neither marked nor the restored host,
-/// unless the home is marked and has the task in the backup.
+/// - A worker names its tasks when it registers. A pinned slot loses its home if another node has
+///   started its task, or if the home no longer has one.
+/// - A former manager has to leave and join again, so only its volumes tell something, like those
+///   of the restored host. A pinned slot loses its home if such a node has a new copy.
+///
+/// The slot then waits for `service move`. The word of a node moves nothing: it may be outdated
+/// too, and a task brings secrets.
+///
+/// Limit: a move from a manager is missed if its target does not report before the last mark is
+/// gone, or if that is a manager which had a copy in the backup.
 public record LaterMoves(Node node, View view) {
     /// A node that returns later than this after the restore stops no task elsewhere. That task
     /// has the newer data by then, and the leader may have deleted the node's own old tasks.
     private static final Duration LATE = Duration.ofDays(1);
-    private static final Problem MARK =
+    private static final Problem OWES_TASKS =
             Problem.Kind.UNHEARD.of("not heard since the swarm was restored");
+    private static final Problem OWES_VOLUMES =
+            Problem.Kind.UNHEARD.of("has not listed its volumes since the swarm was restored");
 
-    /// Returns the changes that mark the workers of a swarm that has just been restored.
-    public static List<Change> markWorkers(View restored) {
-        return restored.nodes().stream()
-                .filter(node -> node.spec().role() == Node.Role.WORKER && !node.down())
-                .<Change>map(node -> new Change.Update(
-                        node.withDescription(node.description().withProblems(List.of(MARK)))))
+    /// Returns the changes that mark the nodes of a swarm that has just been restored on `self`.
+    public static List<Change> mark(View restored, NodeId self) {
+        return restored.nodes().stream().filter(node -> !node.down() && !node.id().equals(self))
+                .<Change>flatMap(node -> markFor(node).stream()
+                        .map(mark -> new Change.Update(withProblems(node, List.of(mark)))))
                 .toList();
     }
 
-    public static boolean isMarked(Node node) {
-        return Problem.Kind.UNHEARD.isIn(node.description().problems());
+    private static Optional<Problem> markFor(Node node) {
+        return node.spec().role() == Node.Role.WORKER ? Optional.of(OWES_TASKS)
+                : Optional.of(OWES_VOLUMES).filter(_ -> node.listsVolumes());
     }
 
-    /// Returns a worker for whose report the slot's first task on the restored host waits. That
-    /// host remembers nothing. A worker that is down may only lack the manager's new address.
+    public static boolean isMarked(Node node) {
+        return owesTasks(node) || owesVolumes(node);
+    }
+
+    public static boolean owesTasks(Node node) {
+        return node.description().problems().contains(OWES_TASKS);
+    }
+
+    public static boolean owesVolumes(Node node) {
+        return node.description().problems().contains(OWES_VOLUMES);
+    }
+
+    /// Returns an agent's description with the mark that outlasts its registration, if any.
+    public static Node.Description keepMark(Node stored, Node.Description reported) {
+        return owesVolumes(stored) ? reported.withProblems(
+                Stream.concat(reported.problems().stream(), Stream.of(OWES_VOLUMES)).toList())
+                : reported;
+    }
+
+    /// Returns a node after the store has got all its volumes.
+    static Node onVolumesListed(Node node) {
+        return withProblems(node.withVolumesListed(), node.description().problems().stream()
+                .filter(problem -> !problem.equals(OWES_VOLUMES)).toList());
+    }
+
+    private static Node withProblems(Node node, List<Problem> problems) {
+        return node.withDescription(node.description().withProblems(problems));
+    }
+
+    /// Returns a node for whose report the slot's next task waits. One that is down may only lack
+    /// the manager's new address.
     public static Optional<Node> awaitedBy(SlotState slot) {
+        return isInDoubt(slot) ? firstMarked(slot.view()) : Optional.empty();
+    }
+
+    private static Optional<Node> firstMarked(View view) {
+        return view.nodes().stream().filter(LaterMoves::isMarked).findFirst();
+    }
+
+    /// Returns whether only other nodes can tell if a pinned slot has moved after the backup.
+    private static boolean isInDoubt(SlotState slot) {
         Epoch epoch = slot.view().cluster().map(Cluster::epoch).orElse(Epoch.NONE);
-        boolean isOnRestoredHost =
-                epoch.isForced() && slot.record().node().text().equals(epoch.by());
+        if (!epoch.isForced() || !slot.isPinned(slot.ownTask())) {
+            return false;
+        }
         boolean hasRunSince = slot.tasks().stream()
                 .anyMatch(task -> task.hasRun() && task.createdAt().isAfter(epoch.since()));
-        if (!isOnRestoredHost || hasRunSince || !slot.isPinned(slot.ownTask())) {
-            return Optional.empty();
-        }
-        return slot.view().nodes().stream().filter(LaterMoves::isMarked).findFirst();
+        return !hasRunSince && slot.view().node(slot.record().node())
+                .filter(home -> hasForgottenItsTasks(home, epoch)).isPresent();
     }
 
-    /// Returns the changes that follow from the tasks of a marked node.
+    private static boolean hasForgottenItsTasks(Node node, Epoch epoch) {
+        boolean hasJoinedAgain = !node.createdAt().isAfter(epoch.since())
+                && node.joinedMs() > epoch.since().toEpochMilli();
+        return node.id().text().equals(epoch.by()) || owesVolumes(node) || hasJoinedAgain;
+    }
+
+    /// Returns the changes that follow from the tasks of a marked worker.
     public List<Change> fromTasks(List<WantedTask> tasks, Instant now) {
         boolean isLate = now.isAfter(view.cluster().orElseThrow().epoch().since().plus(LATE));
         return withUnknownHome(isLate ? left(tasks) : Stream.concat(arrived(tasks), left(tasks)),
@@ -71,10 +121,24 @@ public record LaterMoves(Node node, View view) {
     /// Returns the changes that follow from the volumes that the restored host has got after the
     /// backup. Such a copy may be a stray one, so a home that will report decides instead.
     public List<Change> fromVolumes(List<String> added, String hostname) {
-        Stream<SlotRecord> homes = view.slotRecords().stream()
-                .filter(record -> record.volumes().stream().anyMatch(added::contains));
-        return withUnknownHome(pinnedElsewhere(homes).filter(slot -> !isWantedAtMarkedHome(slot)),
+        return withUnknownHome(usersOf(added).filter(slot -> !isWantedAtMarkedHome(slot)),
                 hostname);
+    }
+
+    /// Returns the changes that follow from the new volumes in a node's first list since the
+    /// restore. A new node counts too, because it may be a manager that has lost its key.
+    List<Change> fromFirstList(List<String> added) {
+        if (added.isEmpty() || firstMarked(view).isEmpty()) {
+            return List.of();
+        }
+        return withUnknownHome(usersOf(added).filter(LaterMoves::isInDoubt),
+                node.description().hostname());
+    }
+
+    /// Returns the pinned slots that have one of these volumes on another node.
+    private Stream<SlotState> usersOf(List<String> volumes) {
+        return pinnedElsewhere(view.slotRecords().stream()
+                .filter(record -> record.volumes().stream().anyMatch(volumes::contains)));
     }
 
     /// Returns the slots of other homes that have started a task here after the backup.
@@ -98,7 +162,7 @@ public record LaterMoves(Node node, View view) {
     }
 
     private boolean isWantedAtMarkedHome(SlotState slot) {
-        return view.node(slot.record().node()).filter(LaterMoves::isMarked).filter(home ->
+        return view.node(slot.record().node()).filter(LaterMoves::owesTasks).filter(home ->
                 slot.tasks().stream().anyMatch(task -> task.wanted() && task.isOn(home)))
                 .isPresent();
     }

@@ -76,13 +76,23 @@ public final class VolumeLoop implements ControlLoop {
                     .filter(_ -> view.node(id).isPresent());
             change(id, name, reported, view).ifPresent(changes::add);
         }
+        Optional<Node> unlisted = view.node(id)
+                .filter(node -> !node.listsVolumes() || LaterMoves.owesVolumes(node));
+        unlisted.ifPresent(node -> changes.addAll(new LaterMoves(node, view).fromFirstList(
+                names.stream().filter(name -> isNewCopy(id, name, report, view)).toList())));
         if (names.size() == CHECKS_MAX) {
             reports.put(id, new Report(report.volumes, names.getLast()));
         } else {
-            view.node(id).filter(node -> !node.listsVolumes())
-                    .ifPresent(node -> changes.add(new Change.Update(node.withVolumesListed())));
+            unlisted.map(LaterMoves::onVolumesListed).map(Change.Update::new)
+                    .ifPresent(changes::add);
         }
         return changes;
+    }
+
+    /// Returns whether a task may have written to a local volume of which the store knows nothing.
+    private static boolean isNewCopy(NodeId node, String name, Report report, View view) {
+        return view.volume(node, name).isEmpty() && report.volumes.get(name).isPlain()
+                && !report.volumes.get(name).unused();
     }
 
     /// Returns the next names that are reported or stored, in order.

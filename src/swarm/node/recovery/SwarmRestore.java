@@ -132,7 +132,7 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
     /// Returns the state of the backup, with this machine as a node; see also `LaterMoves`.
     public static View withNode(View backup, NodeState self, RestoredHost host, Instant now) {
         View admitted = apply(backup, admit(backup, self, host, now), now);
-        View marked = apply(admitted, LaterMoves.markWorkers(admitted), now);
+        View marked = apply(admitted, LaterMoves.mark(admitted, self.node()), now);
         List<String> added = host.addedVolumes(former(backup, self.node(), host), backup);
         return apply(marked, new LaterMoves(marked.node(self.node()).orElseThrow(), marked)
                 .fromVolumes(added, host.hostname()), now);

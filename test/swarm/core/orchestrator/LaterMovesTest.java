@@ -27,6 +27,7 @@ import swarm.core.volumes.RestoredHost;
 /// A swarm that is restored from a backup in which `db` runs on `n9`.
 class LaterMovesTest {
     private static final WantedTask LATER = new WantedTask("db/1", new TaskId("later"), true);
+    private static final NodeId RESTORED = new NodeId("manager");
     private static final String OLD = "waiting for a choice: the data on n9 (volume rows1) may be "
             + "old, because ";
 
@@ -36,7 +37,7 @@ class LaterMovesTest {
     private LeaderFixture restored() {
         db.leader.write(new Change.Update(db.leader.view.cluster().orElseThrow()
                 .withEpoch(new Epoch(2, "", db.home.text(), db.leader.wallClock()))));
-        db.leader.write(LaterMoves.markWorkers(db.leader.view).toArray(Change[]::new));
+        db.leader.write(LaterMoves.mark(db.leader.view, RESTORED).toArray(Change[]::new));
         db.leader.elect();
         return db.leader;
     }
@@ -137,7 +138,7 @@ class LaterMovesTest {
         leader.report(db.first, TaskState.FAILED);
         db.run(10_000);
         Task second = db.assertRunsOn(db.home);
-        leader.write(LaterMoves.markWorkers(leader.view).toArray(Change[]::new));
+        leader.write(LaterMoves.mark(leader.view, RESTORED).toArray(Change[]::new));
         leader.report(second, TaskState.FAILED);
         db.run(10_000);
         db.assertRunsOn(db.home);

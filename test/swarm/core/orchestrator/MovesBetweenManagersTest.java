@@ -1,0 +1,112 @@
+package swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Epoch;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.TaskState;
+import swarm.core.model.Volume;
+import swarm.core.scheduler.LeaderFixture;
+import swarm.core.store.Change;
+import swarm.core.volumes.LaterMoves;
+import swarm.core.volumes.VolumeLoop;
+
+/// Three managers are lost, and one is restored from a backup in which `db` runs on `n9`.
+class MovesBetweenManagersTest {
+    private static final String HELD = "waiting for a choice: the data on n9 (volume rows1) may be "
+            + "old, because %s has had a copy after the swarm's backup";
+
+    private final DataFixture db = new DataFixture("", "");
+    private final LeaderFixture leader = db.leader;
+    private final NodeId third = leader.node("n3");
+
+    private Node node(NodeId id) {
+        return leader.view.node(id).orElseThrow();
+    }
+
+    private void restoreOn(NodeId self) {
+        Stream.of(db.home, db.spare, third).forEach(id -> leader.write(
+                new Change.Update(node(id).withRole(Node.Role.MANAGER).withVolumesListed())));
+        leader.write(LaterMoves.mark(leader.view, self).toArray(Change[]::new));
+        leader.write(new Change.Update(leader.view.cluster().orElseThrow()
+                .withEpoch(new Epoch(2, "", self.text(), leader.wallClock()))));
+        leader.elect();
+        leader.pass(1_000);
+    }
+
+    /// The node joins and registers, which ends its tasks.
+    private void join(NodeId id) {
+        leader.write(new Change.Update(node(id).withJoinedMs(leader.wallClock().toEpochMilli())
+                .withDescription(LaterMoves.keepMark(node(id),
+                        node(id).description().withProblems(List.of())))));
+        if (id.equals(db.home)) {
+            leader.report(db.first, TaskState.FAILED);
+        }
+        db.run(10_000);
+    }
+
+    private void list(NodeId id, String... names) {
+        TreeMap<String, Volume.Driver> volumes = new TreeMap<>();
+        Stream.of(names).forEach(name -> volumes.put(name, Volume.Driver.of("", new TreeMap<>())));
+        VolumeLoop loop = new VolumeLoop();
+        loop.onReport(id, volumes);
+        loop.decide(leader.view, leader.moment()).forEach(transaction ->
+                leader.write(transaction.changes().toArray(Change[]::new)));
+        db.run(10_000);
+    }
+
+    private void assertWaits(String cause) {
+        assertEquals(List.of(), db.running());
+        assertEquals(cause, db.pending().status().err());
+    }
+
+    @Test void taskThatHasStayedStartsWhenAllVolumesAreKnown() {
+        restoreOn(third);
+        join(db.home);
+        list(db.home, "rows1");
+        join(db.spare);
+        assertWaits("waiting for n1, because the task may have moved there after the swarm's "
+                + "backup");
+        list(db.spare, "other");
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void newCopyHoldsTheTaskOfAManagerThatReturnsLater() {
+        restoreOn(third);
+        join(db.spare);
+        list(db.spare, "rows1");
+        join(db.home);
+        list(db.home, "rows1");
+        assertWaits(HELD.formatted("n1"));
+    }
+
+    @Test void newCopyHoldsTheTaskOfTheRestoredHost() {
+        restoreOn(db.home);
+        leader.report(db.first, TaskState.FAILED);
+        leader.write(Change.Delete.of(node(third)));
+        join(db.spare);
+        list(db.spare, "rows1");
+        assertWaits(HELD.formatted("n1"));
+    }
+
+    @Test void copyOnAManagerThatReturnsAsANewNodeCounts() {
+        restoreOn(db.home);
+        leader.report(db.first, TaskState.FAILED);
+        list(leader.node("n4"), "rows1");
+        leader.write(Change.Delete.of(node(db.spare)), Change.Delete.of(node(third)));
+        db.run(10_000);
+        assertWaits(HELD.formatted("n4"));
+    }
+
+    @Test void strayCopyStopsNothingOnceAllNodesAreKnown() {
+        restoreOn(db.home);
+        leader.write(Change.Delete.of(node(db.spare)), Change.Delete.of(node(third)));
+        list(leader.node("n4"), "rows1");
+        assertEquals(db.first.id(), db.assertRunsOn(db.home).id());
+    }
+}
