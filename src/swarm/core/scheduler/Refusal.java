@@ -36,8 +36,8 @@ record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
                         + "`swarm join-token worker` prints.";
         Problem problem = Problem.Kind.DATA_AWAITED.about(name, "waiting for " + name
                 + ", because the task may have moved there after the swarm's backup")
-                .withRemedy(toReturn + " If it is lost, run `swarm node rm -f "
-                        + view.nameOrId(other) + "`.");
+                .withRemedy(toReturn + " If it is lost or has joined as a new node, run "
+                        + "`swarm node rm -f " + view.nameOrId(other) + "`.");
         return new Refusal(problem.cause(), List.of(Need.node(other.id())),
                 Optional.of(new Pin(home, problem)));
     }

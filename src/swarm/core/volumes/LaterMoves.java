@@ -131,8 +131,17 @@ public record LaterMoves(Node node, View view) {
         if (added.isEmpty() || firstMarked(view).isEmpty()) {
             return List.of();
         }
-        return withUnknownHome(usersOf(added).filter(LaterMoves::isInDoubt),
-                node.description().hostname());
+        String hostname = node.description().hostname();
+        List<String> unknown = added.stream().filter(name -> !wasOn(hostname, name)).toList();
+        return withUnknownHome(usersOf(unknown).filter(LaterMoves::isInDoubt), hostname);
+    }
+
+    /// Returns whether an earlier node of this host had the volume, perhaps for another replica.
+    private boolean wasOn(String hostname, String volume) {
+        boolean isStored = view.nodeTable().named(hostname).stream()
+                .anyMatch(earlier -> view.volume(earlier.id(), volume).isPresent());
+        return isStored || view.slotRecords().stream().anyMatch(record ->
+                record.hostname().equals(hostname) && record.volumes().contains(volume));
     }
 
     /// Returns the pinned slots that have one of these volumes on another node.

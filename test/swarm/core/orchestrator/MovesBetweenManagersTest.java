@@ -103,6 +103,19 @@ class MovesBetweenManagersTest {
         assertWaits(HELD.formatted("n4"));
     }
 
+    @Test void hostThatReturnsAsANewNodeBringsNoNewCopy() {
+        list(db.spare, "rows1");
+        restoreOn(db.home);
+        leader.report(db.first, TaskState.FAILED);
+        NodeId again = leader.node("n4");
+        leader.write(new Change.Update(node(again)
+                .withDescription(node(db.spare).description().withProblems(List.of()))));
+        list(again, "rows1");
+        leader.write(Change.Delete.of(node(db.spare)), Change.Delete.of(node(third)));
+        db.run(10_000);
+        db.assertRunsOn(db.home);
+    }
+
     @Test void strayCopyStopsNothingOnceAllNodesAreKnown() {
         restoreOn(db.home);
         leader.write(Change.Delete.of(node(db.spare)), Change.Delete.of(node(third)));
