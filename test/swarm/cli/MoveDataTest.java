@@ -276,7 +276,8 @@ class MoveDataTest {
 
     @Test void slotWithoutATaskIsNotSentToAnEmptyVolume() {
         site.type("service scale db=0");
-        assertTrue(site.attempt("service move db.1 b").contains("start the service, or add"));
+        assertTrue(site.attempt("service move db.1 b")
+                .contains("start the service, or wait until its update has ended, or add"));
     }
 
     @Test void volumeOfAnotherContainerIsNotCopied() {
