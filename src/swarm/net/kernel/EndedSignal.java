@@ -11,7 +11,7 @@ import swarm.core.model.Peer;
 ///
 /// | route for that address | metric | lasts |
 /// |---|---|---|
-/// | into the veth of each container | the veth's index | as long as that container |
+/// | into the veth of each container | the veth's index | until it ends, or no task has data |
 /// | local | the highest | until a task with data begins |
 ///
 /// So the address is local only when all those containers are gone. Every failure leaves it without
@@ -42,7 +42,7 @@ final class EndedSignal {
         String local = "local " + address + " dev " + PortTunnel.DEVICE + " table local metric "
                 + LAST_METRIC + "\n";
         if (writers == 0) {
-            Command.batch("ip", "route del " + local);
+            Command.batch("ip", "route del " + local + "route flush table local " + address + "\n");
             return true;
         }
         Interfaces now = Interfaces.read();

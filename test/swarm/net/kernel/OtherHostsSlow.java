@@ -60,6 +60,13 @@ class OtherHostsSlow {
                         "writers 0", signal, "writers 1", signal));
     }
 
+    @Test void signalLeavesNoRouteToAContainerThatOutlastsTheWriters() throws IOException {
+        String routes = "ip route show table local 240.0.0.1 | wc -l";
+        assertEquals(List.of(FINE, "2", FINE, "0"),
+                play("ip link add veth1 up master br-vx4097 type veth peer name task1",
+                        "writers 1", routes, "writers 0", routes));
+    }
+
     /// That is how util-linux 2.42 lists it. Process 2 would be a thread of the host's kernel.
     @Test void namespaceWithoutAProcessIsNotEntered() throws IOException {
         replace("lsns", "echo '         2        '; echo '         3 4711'");
