@@ -437,8 +437,9 @@ public final class Lifecycle implements AutoCloseable {
 
     /// Transfers the leadership to another manager before the daemon stops, while this one still
     /// answers. If no other manager can lead yet because it is just restarting, waits for it;
-    /// otherwise the swarm would have no leader.
-    public synchronized void transferLeadership() {
+    /// otherwise the swarm would have no leader. This runs without the lock, which a `leave` may
+    /// hold while a program hangs.
+    public void transferLeadership() {
         Time.poll(Time.now() + HAND_OVER_MS, RETRY_MS,
                 () -> member().map(SwarmNode::handOver).orElse(true));
     }

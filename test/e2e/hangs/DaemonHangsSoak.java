@@ -43,6 +43,23 @@ class DaemonHangsSoak {
         }
     }
 
+    /// The leave waits for the thread that runs the program.
+    @Test void stopDoesNotWaitForALeaveThatHangs() throws IOException {
+        try (HangSite site = new HangSite()) {
+            site.blockPrograms("iptables-restore");
+            site.create("web", "--constraint node.hostname==node1 -p 8080:80 busybox:lab sleep 1d");
+            String findProgram = "pgrep -f $PWD/bin2/iptables-restore";
+            Lab.await("node3 writes its rules", () -> site.sh(findProgram).status() == 0);
+            Lab node = site.cluster.node(2);
+            Thread.ofPlatform().start(new FutureTask<>(() -> node.swarm("leave", "--force")));
+            Lab.await("node3 has begun to leave", () -> node.swarm("node", "ls").status() != 0);
+
+            assertEquals(0, node.stop());
+            Lab.await("the daemon has not waited for the leave",
+                    () -> Files.readString(site.log(2)).contains("stopped without waiting"));
+        }
+    }
+
     /// The program would go on later, and remove the rules of the next daemon.
     @Test void stopKillsAProgramThatHangsAfterALeave() throws IOException {
         try (HangSite site = new HangSite()) {
