@@ -23,6 +23,7 @@ import swarm.core.routes.SessionRoutes;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 import swarm.core.volumes.LaterMoves;
+import swarm.core.volumes.RestoreMarks;
 import swarm.runtime.Invariant;
 
 /// The session of one agent: the node's description, the assignments sent, and the statuses that
@@ -199,14 +200,14 @@ final class NodeSession {
 
     /// Returns what follows from the agent's tasks if this is its first session after a restore.
     List<Change> laterMoves(Node stored, View view, Instant now) {
-        return formerTasks.filter(_ -> LaterMoves.owesTasks(stored))
+        return formerTasks.filter(_ -> RestoreMarks.owesTasks(stored))
                 .map(tasks -> new LaterMoves(stored, view).fromTasks(tasks, now)).orElse(List.of());
     }
 
     /// Every session begins by catching up. That is not stored for a node that has stayed up, so a
     /// new leader or a restart of the daemon withdraws no task.
     private Node.Description descriptionFor(Node stored) {
-        return LaterMoves.keepMark(stored, description.orLastKnown(stored.description()))
+        return RestoreMarks.keepMark(stored, description.orLastKnown(stored.description()))
                 .withCatchingUp(description.catchingUp() && !stored.hasReportedTasks());
     }
 

@@ -12,7 +12,7 @@ import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskStatus;
 import swarm.core.store.View;
-import swarm.core.volumes.LaterMoves;
+import swarm.core.volumes.RestoreMarks;
 
 /// Why a task cannot be placed: the message for its status, and the changes that could help.
 record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
@@ -30,7 +30,7 @@ record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
     /// Returns the refusal of a task whose home is ready, while a node may still report a move.
     static Refusal awaitsReport(NodeId home, Node other, View view) {
         String name = other.description().hostname();
-        String toReturn = LaterMoves.owesVolumes(other)
+        String toReturn = RestoreMarks.owesVolumes(other)
                 ? "On " + name + ", start Docker, run `swarm leave --force`, and join again."
                 : "If " + name + " does not return by itself, run there the command that "
                         + "`swarm join-token worker` prints.";

@@ -26,15 +26,12 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         return named.size() == 1 ? Optional.of(named.getFirst()) : Optional.empty();
     }
 
-    /// Returns the local volumes of this host of which the backup knows nothing on its `node`.
-    public List<String> addedVolumes(Optional<Node> node, View backup) {
+    /// Returns the local volumes of this host that no slot of the backup uses on its `node`.
+    public List<String> spareVolumes(Optional<Node> node, View backup) {
         return volumes.keySet().stream().filter(name -> volumes.get(name).isPlain())
-                .filter(name -> node.filter(old -> knows(name, old, backup)).isEmpty()).toList();
-    }
-
-    private static boolean knows(String volume, Node node, View backup) {
-        return backup.volume(node.id(), volume).isPresent()
-                || !backup.slotRecordsWithVolume(volume, node.id()).isEmpty();
+                .filter(name -> node.stream()
+                        .allMatch(old -> backup.slotRecordsWithVolume(name, old.id()).isEmpty()))
+                .toList();
     }
 
     /// Returns the changes that create `self` as the successor of the former node.

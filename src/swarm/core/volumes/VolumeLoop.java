@@ -77,22 +77,22 @@ public final class VolumeLoop implements ControlLoop {
             change(id, name, reported, view).ifPresent(changes::add);
         }
         Optional<Node> unlisted = view.node(id)
-                .filter(node -> !node.listsVolumes() || LaterMoves.owesVolumes(node));
+                .filter(node -> !node.listsVolumes() || RestoreMarks.owesVolumes(node));
         unlisted.ifPresent(node -> changes.addAll(new LaterMoves(node, view).fromFirstList(
-                names.stream().filter(name -> isNewCopy(id, name, report, view)).toList())));
+                names.stream().filter(name -> mayHaveData(name, report)).toList())));
         if (names.size() == CHECKS_MAX) {
             reports.put(id, new Report(report.volumes, names.getLast()));
         } else {
-            unlisted.map(LaterMoves::onVolumesListed).map(Change.Update::new)
+            unlisted.map(RestoreMarks::onVolumesListed).map(Change.Update::new)
                     .ifPresent(changes::add);
         }
         return changes;
     }
 
-    /// Returns whether a task may have written to a local volume of which the store knows nothing.
-    private static boolean isNewCopy(NodeId node, String name, Report report, View view) {
-        return view.volume(node, name).isEmpty() && report.volumes.get(name).isPlain()
-                && !report.volumes.get(name).unused();
+    /// Returns whether a node has a local volume to which a task may have written.
+    private static boolean mayHaveData(String name, Report report) {
+        return Optional.ofNullable(report.volumes.get(name))
+                .filter(driver -> driver.isPlain() && !driver.unused()).isPresent();
     }
 
     /// Returns the next names that are reported or stored, in order.

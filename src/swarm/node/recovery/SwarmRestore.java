@@ -29,6 +29,7 @@ import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.core.volumes.LaterMoves;
+import swarm.core.volumes.RestoreMarks;
 import swarm.core.volumes.RestoredHost;
 import swarm.io.disk.Disk;
 import swarm.io.disk.Seal;
@@ -132,10 +133,10 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
     /// Returns the state of the backup, with this machine as a node; see also `LaterMoves`.
     public static View withNode(View backup, NodeState self, RestoredHost host, Instant now) {
         View admitted = apply(backup, admit(backup, self, host, now), now);
-        View marked = apply(admitted, LaterMoves.mark(admitted, self.node()), now);
-        List<String> added = host.addedVolumes(former(backup, self.node(), host), backup);
+        View marked = apply(admitted, RestoreMarks.mark(admitted, self.node()), now);
+        List<String> spare = host.spareVolumes(former(backup, self.node(), host), backup);
         return apply(marked, new LaterMoves(marked.node(self.node()).orElseThrow(), marked)
-                .fromVolumes(added, host.hostname()), now);
+                .fromVolumes(spare, host.hostname()), now);
     }
 
     private static View apply(View view, List<Change> changes, Instant now) {

@@ -22,6 +22,7 @@ import swarm.core.scheduler.LeaderFixture;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.volumes.LaterMoves;
+import swarm.core.volumes.RestoreMarks;
 import swarm.core.volumes.RestoredHost;
 
 /// A swarm that is restored from a backup in which `db` runs on `n9`.
@@ -37,7 +38,7 @@ class LaterMovesTest {
     private LeaderFixture restored() {
         db.leader.write(new Change.Update(db.leader.view.cluster().orElseThrow()
                 .withEpoch(new Epoch(2, "", db.home.text(), db.leader.wallClock()))));
-        db.leader.write(LaterMoves.mark(db.leader.view, RESTORED).toArray(Change[]::new));
+        db.leader.write(RestoreMarks.mark(db.leader.view, RESTORED).toArray(Change[]::new));
         db.leader.elect();
         return db.leader;
     }
@@ -138,7 +139,7 @@ class LaterMovesTest {
         leader.report(db.first, TaskState.FAILED);
         db.run(10_000);
         Task second = db.assertRunsOn(db.home);
-        leader.write(LaterMoves.mark(leader.view, RESTORED).toArray(Change[]::new));
+        leader.write(RestoreMarks.mark(leader.view, RESTORED).toArray(Change[]::new));
         leader.report(second, TaskState.FAILED);
         db.run(10_000);
         db.assertRunsOn(db.home);
@@ -149,10 +150,11 @@ class LaterMovesTest {
                 new TreeMap<>(Map.of(name, Volume.Driver.of("", new TreeMap<>()))));
         Node node = leader.view.node(db.spare).orElseThrow();
         return new LaterMoves(node, leader.view)
-                .fromVolumes(host.addedVolumes(Optional.of(node), leader.view), "n1");
+                .fromVolumes(host.spareVolumes(Optional.of(node), leader.view), "n1");
     }
 
-    @Test void newCopyOnTheRestoredHostHoldsASlotWhoseHomeCannotTell() {
+    @Test void oldCopyOnTheRestoredHostHoldsASlotWhoseHomeCannotTell() {
+        leader.write(new Change.Create(Volume.expected(db.spare, "rows1")));
         assertEquals(List.of(), fromVolumeOnSpare("rows1"));
         leader.setStatus(db.home, Node.Availability.DRAIN);
         db.run(5_000);

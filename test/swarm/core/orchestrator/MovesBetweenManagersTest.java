@@ -9,17 +9,22 @@ import org.junit.jupiter.api.Test;
 import swarm.core.model.Epoch;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Phrases;
+import swarm.core.model.ServiceId;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.TaskState;
 import swarm.core.model.Volume;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
-import swarm.core.volumes.LaterMoves;
+import swarm.core.volumes.RestoreMarks;
 import swarm.core.volumes.VolumeLoop;
 
 /// Three managers are lost, and one is restored from a backup in which `db` runs on `n9`.
 class MovesBetweenManagersTest {
     private static final String HELD = "waiting for a choice: the data on n9 (volume rows1) may be "
             + "old, because %s has had a copy after the swarm's backup";
+    private static final String AWAITED =
+            "waiting for n1, because the task may have moved there after the swarm's backup";
 
     private final DataFixture db = new DataFixture("", "");
     private final LeaderFixture leader = db.leader;
@@ -32,7 +37,7 @@ class MovesBetweenManagersTest {
     private void restoreOn(NodeId self) {
         Stream.of(db.home, db.spare, third).forEach(id -> leader.write(
                 new Change.Update(node(id).withRole(Node.Role.MANAGER).withVolumesListed())));
-        leader.write(LaterMoves.mark(leader.view, self).toArray(Change[]::new));
+        leader.write(RestoreMarks.mark(leader.view, self).toArray(Change[]::new));
         leader.write(new Change.Update(leader.view.cluster().orElseThrow()
                 .withEpoch(new Epoch(2, "", self.text(), leader.wallClock()))));
         leader.elect();
@@ -42,7 +47,7 @@ class MovesBetweenManagersTest {
     /// The node joins and registers, which ends its tasks.
     private void join(NodeId id) {
         leader.write(new Change.Update(node(id).withJoinedMs(leader.wallClock().toEpochMilli())
-                .withDescription(LaterMoves.keepMark(node(id),
+                .withDescription(RestoreMarks.keepMark(node(id),
                         node(id).description().withProblems(List.of())))));
         if (id.equals(db.home)) {
             leader.report(db.first, TaskState.FAILED);
@@ -70,8 +75,7 @@ class MovesBetweenManagersTest {
         join(db.home);
         list(db.home, "rows1");
         join(db.spare);
-        assertWaits("waiting for n1, because the task may have moved there after the swarm's "
-                + "backup");
+        assertWaits(AWAITED);
         list(db.spare, "other");
         db.assertRunsOn(db.home);
     }
@@ -103,8 +107,46 @@ class MovesBetweenManagersTest {
         assertWaits(HELD.formatted("n4"));
     }
 
-    @Test void hostThatReturnsAsANewNodeBringsNoNewCopy() {
+    @Test void oldCopyHoldsTheTaskThatMayHaveMovedBackToIt() {
         list(db.spare, "rows1");
+        restoreOn(db.home);
+        leader.report(db.first, TaskState.FAILED);
+        leader.write(Change.Delete.of(node(third)));
+        join(db.spare);
+        list(db.spare, "rows1");
+        assertWaits(HELD.formatted("n1"));
+    }
+
+    @Test void managerThatIsDownInTheBackupIsAwaited() {
+        leader.setStatus(db.spare, Node.State.DOWN);
+        restoreOn(db.home);
+        leader.report(db.first, TaskState.FAILED);
+        leader.write(Change.Delete.of(node(third)));
+        db.run(10_000);
+        assertWaits(AWAITED);
+    }
+
+    @Test void nodeThatHasLeftOrHasASuccessorIsNotAwaited() {
+        leader.write(new Change.Update(node(db.spare).withDescription(node(db.home).description())),
+                new Change.Update(node(third).withStatus(
+                        new Node.Status(Node.State.DOWN, Phrases.LEFT, ""))));
+        leader.setStatus(db.spare, Node.State.DOWN);
+        assertEquals(List.of(), RestoreMarks.mark(leader.view, db.home));
+    }
+
+    @Test void managerThatHasNeverListedItsVolumesIsAwaitedIfItsEngineHasAny() {
+        Stream.of(db.spare, third).forEach(id ->
+                leader.write(new Change.Update(node(id).withRole(Node.Role.MANAGER))));
+        DataFixture.describeEngine(leader, db.spare, _ -> new Node.Engine("28.5.2",
+                new TreeMap<>(), List.of(new Node.Plugin("Volume", "local"))));
+        leader.write(RestoreMarks.mark(leader.view, db.home).toArray(Change[]::new));
+        assertEquals(List.of(node(db.spare)),
+                leader.view.nodes().stream().filter(RestoreMarks::isMarked).toList());
+    }
+
+    @Test void replicaOfAHostThatReturnsAsANewNodeHoldsNoOther() {
+        leader.write(new Change.Create(SlotRecord.empty("twin/1", new ServiceId("twin"))
+                .withHome(new ServiceId("twin"), node(db.spare), List.of("rows1"))));
         restoreOn(db.home);
         leader.report(db.first, TaskState.FAILED);
         NodeId again = leader.node("n4");
