@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.CountDownLatch;
 import swarm.io.wire.Link;
 import swarm.runtime.IoConsumer;
+import swarm.runtime.TimeSlice;
 
 /// A stream of frames in one direction, after which its link can carry the next request. A new link
 /// costs more than a short stream.
@@ -71,8 +72,10 @@ public final class OneWayStream {
 
     /// Passes each frame of a stream to the sink. Call [#confirm] afterwards.
     public static void receive(Link link, IoConsumer<byte[]> sink) throws IOException {
+        TimeSlice slice = new TimeSlice();
         for (byte[] frame = link.receive(); frame.length > 0; frame = link.receive()) {
             sink.accept(frame);
+            slice.yieldIfOver();
         }
     }
 

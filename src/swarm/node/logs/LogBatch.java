@@ -11,6 +11,7 @@ import java.util.function.Function;
 import swarm.io.engine.LogFrame;
 import swarm.io.wire.FrameChannel;
 import swarm.runtime.IoConsumer;
+import swarm.runtime.TimeSlice;
 
 /// Collects the lines of one task, so that they travel to the client together: a write on each hop
 /// costs much more than a line. Lines that are followed are passed on at once. Owned by one thread.
@@ -24,6 +25,7 @@ final class LogBatch implements AutoCloseable {
 
     private final int bytesMax;
     private final IoConsumer<List<LogFrame>> sink;
+    private final TimeSlice slice = new TimeSlice();
     /// The lines that were not passed on yet, and their size in bytes.
     private List<LogFrame> lines = new ArrayList<>();
     private int bytes;
@@ -38,6 +40,7 @@ final class LogBatch implements AutoCloseable {
         bytes += LINE_BYTES + frame.line().length;
         if (bytes > bytesMax) {
             flush();
+            slice.yieldIfOver();
         }
     }
 

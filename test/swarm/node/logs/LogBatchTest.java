@@ -7,13 +7,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import swarm.io.engine.LogFrame;
 import swarm.io.wire.FrameChannel;
 import swarm.json.Since;
 
-/// How many frames a task's output needs on a link.
+/// How many frames a task's output needs on a link, and that it leaves time for other threads.
 class LogBatchTest {
     private record Recording(int release, List<byte[]> frames) implements FrameChannel {
         @Override public void send(byte[] frame) {
@@ -52,6 +57,29 @@ class LogBatchTest {
     @Test
     void anOlderLeaderGetsOneLineInEachFrame() throws IOException {
         assertEquals(100, frames(100, false, 12));
+    }
+
+    /// There are more tasks than carriers, and the client is never slow.
+    @Test
+    void tasksWithEndlessOutputTakeTurns() throws InterruptedException {
+        int tasks = 2 * Runtime.getRuntime().availableProcessors();
+        CountDownLatch begun = new CountDownLatch(tasks);
+        AtomicBoolean over = new AtomicBoolean();
+        try (ExecutorService copiers = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int task = 0; task < tasks; task++) {
+                copiers.submit(() -> {
+                    begun.countDown();
+                    LogBatch batch = new LogBatch(true, _ -> { });
+                    while (!over.get()) {
+                        batch.put(LogFrame.of(LogFrame.STDOUT, "line\n"));
+                    }
+                    return batch;
+                });
+            }
+            boolean allHaveRun = begun.await(1, TimeUnit.MINUTES);
+            over.set(true);
+            assertTrue(allHaveRun, begun.getCount() + " threads have had no turn");
+        }
     }
 
     /// Returns the number of frames for this many lines, which must all arrive in their order.
