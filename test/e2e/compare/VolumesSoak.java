@@ -67,6 +67,8 @@ class VolumesSoak {
         hosts.daemon(2).swarm("join", "--token", swarm(hosts, "join-token -q worker"),
                 hosts.address(0)).ok();
         Lab.await("the old container stops", () -> !hosts.engine(2, "ps -q").contains(old));
+        Lab.await("the old node is down, so that a restore does not wait for it",
+                () -> swarm(hosts, "node ls --format {{.Status}}").contains("Down"));
     }
 
     /// The manager loses its state directory while the database runs on.

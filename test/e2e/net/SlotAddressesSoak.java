@@ -95,6 +95,7 @@ class SlotAddressesSoak {
             start(hosts, home, 1, TestPaths.jar());
             home.shell("echo word | swarm restore --advertise-addr %s %s"
                     .formatted(hosts.net().address(1), backup)).ok();
+            home.swarm("node", "rm", "-f", "node1").ok();
             assertEquals(first, address(home), "from the backup");
         }
     }
