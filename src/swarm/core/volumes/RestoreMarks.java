@@ -16,7 +16,7 @@ import swarm.core.store.View;
 /// wait for them. A mark is a problem in the node's description, and the node's report removes it.
 ///
 /// A worker owes its tasks. A former manager has to leave and join again, which ends its tasks, so
-/// it owes its volumes.
+/// it owes its volumes. So does a worker that leaves and joins before it has reported.
 ///
 /// Leaves to others: what follows from a report ([LaterMoves]).
 public final class RestoreMarks {
@@ -44,12 +44,22 @@ public final class RestoreMarks {
         return node.left() || hasSuccessor;
     }
 
-    /// In a backup from before the first list, only its engine tells that a manager has volumes.
     private static Optional<Problem> markFor(Node node) {
-        boolean hasVolumes = node.listsVolumes()
-                || node.description().engine().plugins().contains(LOCAL_VOLUMES);
         return node.spec().role() == Node.Role.WORKER ? Optional.of(OWES_TASKS)
-                : Optional.of(OWES_VOLUMES).filter(_ -> hasVolumes);
+                : Optional.of(OWES_VOLUMES).filter(_ -> hasVolumes(node));
+    }
+
+    /// In a backup from before the first list, only its engine tells that a node has volumes.
+    private static boolean hasVolumes(Node node) {
+        return node.listsVolumes() || node.description().engine().plugins().contains(LOCAL_VOLUMES);
+    }
+
+    /// Returns a node after its request to join, which it has made at `joinedMs`.
+    public static Node onJoin(Node node, long joinedMs) {
+        boolean hasLostItsReport = owesTasks(node) && joinedMs != node.joinedMs();
+        return (hasLostItsReport && hasVolumes(node)
+                ? withProblems(node, List.of(OWES_TASKS, OWES_VOLUMES)) : node)
+                .withJoinedMs(joinedMs);
     }
 
     public static boolean isMarked(Node node) {
@@ -82,9 +92,10 @@ public final class RestoreMarks {
     }
 
     /// Returns a node for whose report the slot's next task waits. One that is down may only lack
-    /// the manager's new address.
+    /// the manager's new address. A user chooses a home only then, so that no report undoes that.
     public static Optional<Node> awaitedBy(SlotState slot) {
-        return isInDoubt(slot) ? firstMarked(slot.view()) : Optional.empty();
+        boolean waits = slot.record().hasUnknownHome() || isInDoubt(slot);
+        return waits ? firstMarked(slot.view()) : Optional.empty();
     }
 
     static Optional<Node> firstMarked(View view) {
@@ -94,7 +105,8 @@ public final class RestoreMarks {
     /// Returns whether only other nodes can tell if a pinned slot has moved after the backup.
     static boolean isInDoubt(SlotState slot) {
         Epoch epoch = slot.view().cluster().map(Cluster::epoch).orElse(Epoch.NONE);
-        if (!epoch.isForced() || !slot.isPinned(slot.ownTask())) {
+        boolean isInBackup = epoch.isForced() && !slot.record().createdAt().isAfter(epoch.since());
+        if (!isInBackup || !slot.isPinned(slot.ownTask())) {
             return false;
         }
         boolean hasRunSince = slot.tasks().stream()

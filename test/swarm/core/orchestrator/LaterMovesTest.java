@@ -93,14 +93,14 @@ class LaterMovesTest {
     @Test void laterNodeIsNamedIfItReportsLast() {
         register(db.home);
         register(db.spare, LATER);
-        assertWaits(OLD + "n1 has had a copy after the swarm's backup");
+        assertWaits(OLD + "the task may have moved to n1 after the swarm's backup");
         assertRunsAfterMoveTo(db.spare);
     }
 
     @Test void laterNodeIsNamedIfItReportsFirst() {
         register(db.spare, LATER);
         register(db.home);
-        assertWaits(OLD + "n1 has had a copy after the swarm's backup");
+        assertWaits(OLD + "the task may have moved to n1 after the swarm's backup");
     }
 
     @Test void taskThatWasNotStartedOrIsInTheBackupIsNoMove() {
@@ -161,6 +161,8 @@ class LaterMovesTest {
         assertEquals(List.of(), fromVolumeOnSpare("other"));
         leader.write(fromVolumeOnSpare("rows1").toArray(Change[]::new));
         leader.setStatus(db.home, Node.Availability.ACTIVE);
-        assertWaits(OLD + "n1 has had a copy after the swarm's backup");
+        register(db.home);
+        register(db.spare);
+        assertWaits(OLD + "the task may have moved to n1 after the swarm's backup");
     }
 }

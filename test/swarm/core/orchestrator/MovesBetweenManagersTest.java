@@ -22,7 +22,7 @@ import swarm.core.volumes.VolumeLoop;
 /// Three managers are lost, and one is restored from a backup in which `db` runs on `n9`.
 class MovesBetweenManagersTest {
     private static final String HELD = "waiting for a choice: the data on n9 (volume rows1) may be "
-            + "old, because %s has had a copy after the swarm's backup";
+            + "old, because the task may have moved to %s after the swarm's backup";
     private static final String AWAITED =
             "waiting for n1, because the task may have moved there after the swarm's backup";
 
@@ -35,8 +35,14 @@ class MovesBetweenManagersTest {
     }
 
     private void restoreOn(NodeId self) {
-        Stream.of(db.home, db.spare, third).forEach(id -> leader.write(
-                new Change.Update(node(id).withRole(Node.Role.MANAGER).withVolumesListed())));
+        restoreOn(self, List.of(db.home, db.spare, third));
+    }
+
+    private void restoreOn(NodeId self, List<NodeId> managers) {
+        Stream.of(db.home, db.spare, third).forEach(id ->
+                leader.write(new Change.Update(node(id).withVolumesListed())));
+        managers.forEach(id ->
+                leader.write(new Change.Update(node(id).withRole(Node.Role.MANAGER))));
         leader.write(RestoreMarks.mark(leader.view, self).toArray(Change[]::new));
         leader.write(new Change.Update(leader.view.cluster().orElseThrow()
                 .withEpoch(new Epoch(2, "", self.text(), leader.wallClock()))));
@@ -46,9 +52,9 @@ class MovesBetweenManagersTest {
 
     /// The node joins and registers, which ends its tasks.
     private void join(NodeId id) {
-        leader.write(new Change.Update(node(id).withJoinedMs(leader.wallClock().toEpochMilli())
-                .withDescription(RestoreMarks.keepMark(node(id),
-                        node(id).description().withProblems(List.of())))));
+        Node joined = RestoreMarks.onJoin(node(id), leader.wallClock().toEpochMilli());
+        leader.write(new Change.Update(joined.withDescription(
+                RestoreMarks.keepMark(joined, joined.description().withProblems(List.of())))));
         if (id.equals(db.home)) {
             leader.report(db.first, TaskState.FAILED);
         }
@@ -154,6 +160,49 @@ class MovesBetweenManagersTest {
                 .withDescription(node(db.spare).description().withProblems(List.of()))));
         list(again, "rows1");
         leader.write(Change.Delete.of(node(db.spare)), Change.Delete.of(node(third)));
+        db.run(10_000);
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void choiceIsOfferedWhenNoReportIsMissing() {
+        restoreOn(db.home);
+        leader.report(db.first, TaskState.FAILED);
+        join(third);
+        list(third, "rows1");
+        assertWaits(AWAITED);
+        join(db.spare);
+        list(db.spare, "other");
+        assertWaits(HELD.formatted("n3"));
+    }
+
+    /// It was promoted after the backup, or its user has ended a split.
+    @Test void workerThatLeavesAndJoinsOwesItsVolumes() {
+        restoreOn(db.home, List.of(db.home));
+        leader.report(db.first, TaskState.FAILED);
+        leader.write(Change.Delete.of(node(third)));
+        join(db.spare);
+        assertWaits(AWAITED);
+        list(db.spare, "rows1");
+        assertWaits(HELD.formatted("n1"));
+    }
+
+    @Test void volumeOfAGlobalServiceIsNoCopy() {
+        leader.service("backup", LeaderFixture.spec("backup", "'Mode':{'Global':{}},"
+                + "'TaskTemplate':{'ContainerSpec':{'Image':'i','Mounts':[{'Type':'volume',"
+                + "'Source':'rows1','Target':'/d','ReadOnly':true}]}}"));
+        restoreOn(db.home);
+        leader.report(db.first, TaskState.FAILED);
+        leader.write(Change.Delete.of(node(third)));
+        join(db.spare);
+        list(db.spare, "rows1");
+        db.assertRunsOn(db.home);
+    }
+
+    @Test void slotThatIsNewerThanTheRestoreWaitsForNoNode() {
+        restoreOn(db.home);
+        leader.report(db.first, TaskState.FAILED);
+        SlotRecord record = leader.view.slotRecord("db/1").orElseThrow();
+        leader.write(Change.Delete.of(record), new Change.Create(record));
         db.run(10_000);
         db.assertRunsOn(db.home);
     }
