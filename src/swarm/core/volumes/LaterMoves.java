@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import swarm.core.model.Mount;
 import swarm.core.model.Node;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.SlotRoles;
@@ -23,8 +22,7 @@ import swarm.core.store.View;
 ///   started its task, or if the home no longer has one.
 /// - A former manager, and the restored host, know only their volumes. A pinned slot loses its
 ///   home if such a node has a *spare* copy: one that no slot of that host uses. It may be an old
-///   one, but a move back to it leaves no trace. A move copies nothing into a volume that is in
-///   use, such as one that a global service mounts.
+///   one, but a move back to it leaves no trace.
 ///
 /// The slot then waits for `service move`. The word of a node moves nothing: it may be outdated
 /// too, and a task brings secrets.
@@ -70,15 +68,10 @@ public record LaterMoves(Node node, View view) {
                 || record.hostname().equals(node.description().hostname());
     }
 
-    /// Returns the pinned slots that have one of these volumes on another node. Those that a global
-    /// service mounts here do not count.
+    /// Returns the pinned slots that have one of these volumes on another node.
     private Stream<SlotState> usersOf(List<String> volumes) {
-        List<String> everywhere = view.services().stream()
-                .filter(service -> service.isGlobal() && !service.isJob())
-                .map(service -> service.spec().taskTemplate()).filter(spec -> spec.allows(node))
-                .flatMap(spec -> spec.mounts().stream()).map(Mount::source).toList();
-        return pinnedElsewhere(view.slotRecords().stream().filter(record -> record.volumes()
-                .stream().anyMatch(name -> volumes.contains(name) && !everywhere.contains(name))));
+        return pinnedElsewhere(view.slotRecords().stream()
+                .filter(record -> record.volumes().stream().anyMatch(volumes::contains)));
     }
 
     /// Returns the slots of other homes that have started a task here after the backup.

@@ -186,7 +186,8 @@ class MovesBetweenManagersTest {
         assertWaits(HELD.formatted("n1"));
     }
 
-    @Test void volumeOfAGlobalServiceIsNoCopy() {
+    /// A user may have filled it, and moved the task with `--no-copy`.
+    @Test void volumeThatAGlobalServiceReadsCountsAsACopy() {
         leader.service("backup", LeaderFixture.spec("backup", "'Mode':{'Global':{}},"
                 + "'TaskTemplate':{'ContainerSpec':{'Image':'i','Mounts':[{'Type':'volume',"
                 + "'Source':'rows1','Target':'/d','ReadOnly':true}]}}"));
@@ -195,7 +196,7 @@ class MovesBetweenManagersTest {
         leader.write(Change.Delete.of(node(third)));
         join(db.spare);
         list(db.spare, "rows1");
-        db.assertRunsOn(db.home);
+        assertWaits(HELD.formatted("n1"));
     }
 
     @Test void slotThatIsNewerThanTheRestoreWaitsForNoNode() {

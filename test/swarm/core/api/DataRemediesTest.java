@@ -1,0 +1,40 @@
+package swarm.core.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+import swarm.core.model.Problem;
+import swarm.core.model.ServiceId;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Task;
+import swarm.core.orchestrator.LeaderFixtures;
+import swarm.core.scheduler.LeaderFixture;
+
+/// The commands for a slot that may have left its home `a` after a backup.
+final class DataRemediesTest {
+    private static final String HOME = "If it last ran on a, run `swarm service move db.1 a`.";
+    private static final String ANY_OTHER =
+            " If it last ran on another node, run `swarm service move db.1 NODE`.";
+
+    private static String remedyAfterReportOf(String reporter) {
+        LeaderFixture leader = LeaderFixtures.all();
+        leader.node("a");
+        ServiceId db = leader.service("db", LeaderFixture.replicated("db", 1, "'ContainerSpec':"
+                + "{'Image':'i','Mounts':[{'Type':'volume','Source':'rows','Target':'/d'}]}", ""));
+        leader.runAgents();
+        leader.node("b");
+        Task task = leader.desired(db).getFirst();
+        SlotRecord slot = leader.view.slotRecord("db/1").orElseThrow();
+        return new DataRemedies(task, slot.withUnknownHome(task, reporter), leader.view)
+                .awaited(Problem.Kind.DATA_AWAITED.about(reporter, "waiting")).remedy();
+    }
+
+    @Test void hostWithACopyIsOfferedAfterTheHomeAndIsNotTheOnlyOther() {
+        assertEquals(HOME + " If it last ran on b, run `swarm service move db.1 b`." + ANY_OTHER,
+                remedyAfterReportOf("b"));
+    }
+
+    @Test void homeThatHasLostTheTaskIsOfferedOnce() {
+        assertEquals(HOME + ANY_OTHER, remedyAfterReportOf("a"));
+    }
+}
