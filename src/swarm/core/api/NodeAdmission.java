@@ -25,7 +25,6 @@ import swarm.core.model.TaskState;
 import swarm.core.model.Version;
 import swarm.core.store.Change;
 import swarm.core.store.View;
-import swarm.core.volumes.RestoreMarks;
 
 /// The changes to the store when nodes join and leave the swarm. A node's id is a digest of its
 /// key, so a join can be repeated, and a machine that returns with its key gets its old node
@@ -82,8 +81,7 @@ public final class NodeAdmission {
                     + "already a manager of this swarm; demote it, or let it leave the swarm "
                     + "first");
             Node worker = nodeRecord(before, Node.Role.WORKER, availability, addr);
-            return new WriteResult.Propose(
-                    put(RestoreMarks.onJoin(worker, requester.joinedMs())), 200);
+            return new WriteResult.Propose(put(worker.withJoinedMs(requester.joinedMs())), 200);
         });
     }
 
@@ -114,8 +112,8 @@ public final class NodeAdmission {
                     : before.spec().availability(), host(addr));
             List<Change> changes = new ArrayList<>();
             holder.ifPresent(node -> changes.add(new Change.Update(withoutRaft(node))));
-            changes.add(put(RestoreMarks.onJoin(manager.withManager(Optional.of(raftMember)),
-                    requester.joinedMs())));
+            changes.add(put(manager.withManager(Optional.of(raftMember))
+                    .withJoinedMs(requester.joinedMs())));
             return new WriteResult.Propose(changes, ApiResponse.empty(200));
         });
     }

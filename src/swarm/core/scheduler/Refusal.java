@@ -30,16 +30,23 @@ record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
     /// Returns the refusal of a task whose home is ready, while a node may still report a move.
     static Refusal awaitsReport(NodeId home, Node other, View view) {
         String name = other.description().hostname();
-        String toReturn = RestoreMarks.owesVolumes(other)
-                ? "On " + name + ", start Docker, run `swarm leave --force`, and join again."
-                : "If " + name + " does not return by itself, run there the command that "
-                        + "`swarm join-token worker` prints.";
         Problem problem = Problem.Kind.DATA_AWAITED.about(name, "waiting for " + name
                 + ", because the task may have moved there after the swarm's backup")
-                .withRemedy(toReturn + " If it is lost or has joined as a new node, run "
+                .withRemedy(toReport(other) + " If it is lost or has joined as a new node, run "
                         + "`swarm node rm -f " + view.nameOrId(other) + "`.");
         return new Refusal(problem.cause(), List.of(Need.node(other.id())),
                 Optional.of(new Pin(home, problem)));
+    }
+
+    private static String toReport(Node node) {
+        String name = node.description().hostname();
+        if (RestoreMarks.owesJoin(node)) {
+            return "On " + name + ", start Docker, run `swarm leave --force`, and join again.";
+        }
+        return RestoreMarks.owesTasks(node)
+                ? "If " + name + " does not return by itself, run there the command that "
+                        + "`swarm join-token worker` prints."
+                : "On " + name + ", start Docker, so that it lists its volumes.";
     }
 
     /// Returns the task's status with this reason.

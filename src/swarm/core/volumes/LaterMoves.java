@@ -20,16 +20,16 @@ import swarm.core.store.View;
 ///
 /// - A worker names its tasks when it registers. A pinned slot loses its home if another node has
 ///   started its task, or if the home no longer has one.
-/// - A former manager, and the restored host, know only their volumes. A pinned slot loses its
-///   home if such a node has a *spare* copy: one that no slot of that host uses. It may be an old
-///   one, but a move back to it leaves no trace.
+/// - A former manager, and the restored host, have forgotten their tasks. Their pinned slots lose
+///   their home if any other node has a *spare* copy: one that no slot of that host uses. It may be
+///   an old one, but a move back to it leaves no trace once the task has stopped there.
 ///
 /// The slot then waits for `service move`. The word of a node moves nothing: it may be outdated
 /// too, and a task brings secrets.
 ///
 /// Limit: a move from a manager is missed if its target does not report before the last mark is
-/// gone. A node that has joined after the backup has no mark. A move between managers is missed if
-/// the slot has only paths, or the target's copy is not a spare one.
+/// gone. A node that has joined after the backup has no mark. If the target names no task, the
+/// move is also missed if the slot has only paths, or the copy there is not a spare one.
 public record LaterMoves(Node node, View view) {
     /// A node that returns later than this after the restore stops no task elsewhere. That task
     /// has the newer data by then, and the leader may have deleted the node's own old tasks.

@@ -15,13 +15,15 @@ import swarm.core.store.View;
 /// Marks the nodes that have not reported since the swarm was restored, and finds the slots that
 /// wait for them. A mark is a problem in the node's description, and the node's report removes it.
 ///
-/// A worker owes its tasks. A former manager has to leave and join again, which ends its tasks, so
-/// it owes its volumes. So does a worker that leaves and joins before it has reported.
+/// Each node owes the list of its volumes. Until it registers, a worker also owes its tasks, and a
+/// former manager has to leave and join again, which ends its tasks.
 ///
 /// Leaves to others: what follows from a report ([LaterMoves]).
 public final class RestoreMarks {
     private static final Problem OWES_TASKS =
             Problem.Kind.UNHEARD.of("not heard since the swarm was restored");
+    private static final Problem OWES_JOIN =
+            Problem.Kind.UNHEARD.of("has not joined again since the swarm was restored");
     private static final Problem OWES_VOLUMES =
             Problem.Kind.UNHEARD.of("has not listed its volumes since the swarm was restored");
     private static final Node.Plugin LOCAL_VOLUMES = new Node.Plugin("Volume", "local");
@@ -32,8 +34,8 @@ public final class RestoreMarks {
     public static List<Change> mark(View restored, NodeId self) {
         return restored.nodes().stream()
                 .filter(node -> !node.id().equals(self) && !isGone(node, restored))
-                .<Change>flatMap(node -> markFor(node).stream()
-                        .map(mark -> new Change.Update(withProblems(node, List.of(mark)))))
+                .filter(node -> !marksFor(node).isEmpty())
+                .<Change>map(node -> new Change.Update(withProblems(node, marksFor(node))))
                 .toList();
     }
 
@@ -44,33 +46,29 @@ public final class RestoreMarks {
         return node.left() || hasSuccessor;
     }
 
-    private static Optional<Problem> markFor(Node node) {
-        return node.spec().role() == Node.Role.WORKER ? Optional.of(OWES_TASKS)
-                : Optional.of(OWES_VOLUMES).filter(_ -> hasVolumes(node));
-    }
-
     /// In a backup from before the first list, only its engine tells that a node has volumes.
-    private static boolean hasVolumes(Node node) {
-        return node.listsVolumes() || node.description().engine().plugins().contains(LOCAL_VOLUMES);
-    }
-
-    /// Returns a node after its request to join, which it has made at `joinedMs`.
-    public static Node onJoin(Node node, long joinedMs) {
-        boolean hasLostItsReport = owesTasks(node) && joinedMs != node.joinedMs();
-        return (hasLostItsReport && hasVolumes(node)
-                ? withProblems(node, List.of(OWES_TASKS, OWES_VOLUMES)) : node)
-                .withJoinedMs(joinedMs);
+    private static List<Problem> marksFor(Node node) {
+        boolean hasVolumes = node.listsVolumes()
+                || node.description().engine().plugins().contains(LOCAL_VOLUMES);
+        if (node.spec().role() == Node.Role.WORKER) {
+            return hasVolumes ? List.of(OWES_TASKS, OWES_VOLUMES) : List.of(OWES_TASKS);
+        }
+        return hasVolumes ? List.of(OWES_JOIN, OWES_VOLUMES) : List.of();
     }
 
     public static boolean isMarked(Node node) {
-        return owesTasks(node) || owesVolumes(node);
+        return owesTasks(node) || owesJoin(node) || owesVolumes(node);
     }
 
     public static boolean owesTasks(Node node) {
         return node.description().problems().contains(OWES_TASKS);
     }
 
-    public static boolean owesVolumes(Node node) {
+    public static boolean owesJoin(Node node) {
+        return node.description().problems().contains(OWES_JOIN);
+    }
+
+    static boolean owesVolumes(Node node) {
         return node.description().problems().contains(OWES_VOLUMES);
     }
 
@@ -118,6 +116,6 @@ public final class RestoreMarks {
     private static boolean hasForgottenItsTasks(Node node, Epoch epoch) {
         boolean hasJoinedAgain = !node.createdAt().isAfter(epoch.since())
                 && node.joinedMs() > epoch.since().toEpochMilli();
-        return node.id().text().equals(epoch.by()) || owesVolumes(node) || hasJoinedAgain;
+        return node.id().text().equals(epoch.by()) || owesJoin(node) || hasJoinedAgain;
     }
 }

@@ -9,13 +9,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import swarm.core.model.Cluster;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.store.Change;
-import swarm.core.volumes.RestoreMarks;
 import swarm.json.Json;
 
 /// How joining and leaving change the node records, and who may do it.
@@ -108,20 +105,6 @@ final class NodeAdmissionTest {
                 Node.Availability.DRAIN), node(NEW).spec());
         assertEquals(new Node.Status(Node.State.UNKNOWN, "", "10.78.0.12"), node(NEW).status());
         assertEquals(Optional.empty(), node(NEW).manager());
-    }
-
-    /// A repeated request and a promotion have the time of the first join, and end no task.
-    @ParameterizedTest @CsvSource({"worker,1,false", "worker,2,true", "manager,1,false",
-            "manager,2,true"})
-    void workerThatJoinsAnewAfterARestoreOwesItsVolumes(String role, long joinedMs, boolean owes) {
-        done(NodeAdmission.worker(WORKER, joined(NEW, 1), ACTIVE, "10.78.0.12"));
-        swarm.apply(new Change.Update(node(NEW).withVolumesListed()));
-        RestoreMarks.mark(swarm.view(), LEADER).forEach(swarm::apply);
-        done(role.equals("worker")
-                ? NodeAdmission.worker(WORKER, joined(NEW, joinedMs), ACTIVE, "10.78.0.12")
-                : NodeAdmission.joinRaft(Optional.of(MANAGER), joined(NEW, joinedMs),
-                        new Node.Manager(9, ADDR), ACTIVE));
-        assertEquals(owes, RestoreMarks.owesVolumes(node(NEW)));
     }
 
     @Test void machineThatComesBackKeepsWhatOperatorsSetAndIsWaitedFor() {

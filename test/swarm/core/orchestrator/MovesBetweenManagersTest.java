@@ -52,12 +52,16 @@ class MovesBetweenManagersTest {
 
     /// The node joins and registers, which ends its tasks.
     private void join(NodeId id) {
-        Node joined = RestoreMarks.onJoin(node(id), leader.wallClock().toEpochMilli());
-        leader.write(new Change.Update(joined.withDescription(
-                RestoreMarks.keepMark(joined, joined.description().withProblems(List.of())))));
+        leader.write(new Change.Update(node(id).withJoinedMs(leader.wallClock().toEpochMilli())));
         if (id.equals(db.home)) {
             leader.report(db.first, TaskState.FAILED);
         }
+        register(id);
+    }
+
+    private void register(NodeId id) {
+        leader.write(new Change.Update(node(id).withDescription(
+                RestoreMarks.keepMark(node(id), node(id).description().withProblems(List.of())))));
         db.run(10_000);
     }
 
@@ -175,15 +179,22 @@ class MovesBetweenManagersTest {
         assertWaits(HELD.formatted("n3"));
     }
 
-    /// It was promoted after the backup, or its user has ended a split.
-    @Test void workerThatLeavesAndJoinsOwesItsVolumes() {
+    /// The task has stopped there: by a leave, by scaling, or after an earlier restore.
+    @Test void copyOnAWorkerWithoutTheTaskCounts() {
         restoreOn(db.home, List.of(db.home));
         leader.report(db.first, TaskState.FAILED);
         leader.write(Change.Delete.of(node(third)));
-        join(db.spare);
+        register(db.spare);
         assertWaits(AWAITED);
         list(db.spare, "rows1");
         assertWaits(HELD.formatted("n1"));
+    }
+
+    @Test void oldCopyDoesNotStopTheTaskOfAWorkerThatReturnsLater() {
+        restoreOn(third, List.of(third));
+        register(db.spare);
+        list(db.spare, "rows1");
+        assertEquals(db.first.id(), db.assertRunsOn(db.home).id());
     }
 
     /// A user may have filled it, and moved the task with `--no-copy`.
