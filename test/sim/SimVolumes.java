@@ -32,7 +32,7 @@ public final class SimVolumes {
         this.onChange = onChange;
     }
 
-    SortedMap<String, Volume.Driver> listed() {
+    public SortedMap<String, Volume.Driver> listed() {
         TreeMap<String, Volume.Driver> listed = new TreeMap<>(created);
         unused.forEach(name -> listed.put(name, created.get(name).withUnused(true)));
         return listed;

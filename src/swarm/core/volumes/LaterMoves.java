@@ -21,8 +21,8 @@ import swarm.core.store.View;
 /// - A worker names its tasks when it registers. A pinned slot loses its home if another node has
 ///   started its task, or if the home no longer has one.
 /// - A former manager, and the restored host, have forgotten their tasks. Their pinned slots lose
-///   their home if any other node has a *spare* copy: one that no slot of that host uses. It may be
-///   an old one, but a move back to it leaves no trace once the task has stopped there.
+///   their home if any other node has a *spare* copy: one that no live slot of that host uses. It
+///   may be an old one, but a move back to it leaves no trace once the task has stopped there.
 ///
 /// The slot then waits for `service move`. The word of a node moves nothing: it may be outdated
 /// too, and a task brings secrets.
@@ -42,11 +42,11 @@ public record LaterMoves(Node node, View view) {
                 node.description().hostname());
     }
 
-    /// Returns the changes that follow from the spare copies of the restored host. A home that will
+    /// Returns the changes that follow from the copies on the restored host. A home that will
     /// report decides instead.
-    public List<Change> fromVolumes(List<String> spare, String hostname) {
-        return withUnknownHome(usersOf(spare).filter(slot -> !isWantedAtMarkedHome(slot)),
-                hostname);
+    public List<Change> fromVolumes(List<String> copies, String hostname) {
+        return withUnknownHome(usersOf(spare(copies, hostname))
+                .filter(slot -> !isWantedAtMarkedHome(slot)), hostname);
     }
 
     /// Returns the changes that follow from the copies in a node's first list since the restore. A
@@ -55,17 +55,19 @@ public record LaterMoves(Node node, View view) {
         if (copies.isEmpty() || RestoreMarks.firstMarked(view).isEmpty()) {
             return List.of();
         }
-        List<String> used = view.slotRecords().stream().filter(this::isOnThisHost)
-                .flatMap(record -> record.volumes().stream()).toList();
-        List<String> spare = copies.stream().filter(name -> !used.contains(name)).toList();
-        return withUnknownHome(usersOf(spare).filter(RestoreMarks::isInDoubt),
-                node.description().hostname());
+        String hostname = node.description().hostname();
+        return withUnknownHome(usersOf(spare(copies, hostname)).filter(RestoreMarks::isInDoubt),
+                hostname);
     }
 
-    /// Returns whether the home is this node, or an earlier node of its host.
-    private boolean isOnThisHost(SlotRecord record) {
-        return record.node().equals(node.id())
-                || record.hostname().equals(node.description().hostname());
+    /// Returns the copies that no live slot uses on this node, or on an earlier node of its host.
+    private List<String> spare(List<String> copies, String hostname) {
+        List<String> used = view.slotRecords().stream()
+                .filter(record -> record.node().equals(node.id())
+                        || record.hostname().equals(hostname))
+                .filter(record -> slotOf(record).filter(SlotState::isLive).isPresent())
+                .flatMap(record -> record.volumes().stream()).toList();
+        return copies.stream().filter(name -> !used.contains(name)).toList();
     }
 
     /// Returns the pinned slots that have one of these volumes on another node.
@@ -105,10 +107,13 @@ public record LaterMoves(Node node, View view) {
                 .flatMap(record -> pinned(record).stream());
     }
 
+    private Optional<SlotState> slotOf(SlotRecord record) {
+        return view.serviceNamed(record.serviceName()).flatMap(service -> record.slotIn(service)
+                .map(slot -> SlotState.of(service, slot, view)));
+    }
+
     private Optional<SlotState> pinned(SlotRecord record) {
-        return view.serviceNamed(record.serviceName()).filter(service -> !service.isJob())
-                .flatMap(service -> record.slotIn(service)
-                        .map(slot -> SlotState.of(service, slot, view)))
+        return slotOf(record).filter(slot -> !slot.service().isJob())
                 .filter(slot -> slot.home(slot.ownTask()).isPresent())
                 .filter(slot -> slot.isPinned(slot.ownTask()));
     }

@@ -26,12 +26,8 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         return named.size() == 1 ? Optional.of(named.getFirst()) : Optional.empty();
     }
 
-    /// Returns the local volumes of this host that no slot of the backup uses on its `node`.
-    public List<String> spareVolumes(Optional<Node> node, View backup) {
-        return volumes.keySet().stream().filter(name -> volumes.get(name).isPlain())
-                .filter(name -> node.stream()
-                        .allMatch(old -> backup.slotRecordsWithVolume(name, old.id()).isEmpty()))
-                .toList();
+    public List<String> localVolumes() {
+        return volumes.keySet().stream().filter(name -> volumes.get(name).isPlain()).toList();
     }
 
     /// Returns the changes that create `self` as the successor of the former node.

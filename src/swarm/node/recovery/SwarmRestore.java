@@ -134,9 +134,8 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
     public static View withNode(View backup, NodeState self, RestoredHost host, Instant now) {
         View admitted = apply(backup, admit(backup, self, host, now), now);
         View marked = apply(admitted, RestoreMarks.mark(admitted, self.node()), now);
-        List<String> spare = host.spareVolumes(former(backup, self.node(), host), backup);
         return apply(marked, new LaterMoves(marked.node(self.node()).orElseThrow(), marked)
-                .fromVolumes(spare, host.hostname()), now);
+                .fromVolumes(host.localVolumes(), host.hostname()), now);
     }
 
     private static View apply(View view, List<Change> changes, Instant now) {

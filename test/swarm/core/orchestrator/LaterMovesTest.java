@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Epoch;
@@ -150,7 +149,7 @@ class LaterMovesTest {
                 new TreeMap<>(Map.of(name, Volume.Driver.of("", new TreeMap<>()))));
         Node node = leader.view.node(db.spare).orElseThrow();
         return new LaterMoves(node, leader.view)
-                .fromVolumes(host.spareVolumes(Optional.of(node), leader.view), "n1");
+                .fromVolumes(host.localVolumes(), "n1");
     }
 
     @Test void oldCopyOnTheRestoredHostHoldsASlotWhoseHomeCannotTell() {

@@ -154,9 +154,27 @@ class MovesBetweenManagersTest {
                 leader.view.nodes().stream().filter(RestoreMarks::isMarked).toList());
     }
 
-    @Test void replicaOfAHostThatReturnsAsANewNodeHoldsNoOther() {
+    /// Gives another service a home on `n1`, with a volume that is named like that of `db`.
+    private void createTwin(long replicas) {
         leader.write(new Change.Create(SlotRecord.empty("twin/1", new ServiceId("twin"))
                 .withHome(new ServiceId("twin"), node(db.spare), List.of("rows1"))));
+        leader.service("twin", LeaderFixture.replicated("twin", replicas, "'ContainerSpec':"
+                + "{'Image':'i','Mounts':[{'Type':'volume','Source':'rows1','Target':'/d'}]}", ""));
+        db.run(5_000);
+    }
+
+    @Test void copyOfAReplicaThatWasScaledDownCounts() {
+        createTwin(0);
+        restoreOn(db.home);
+        leader.report(db.first, TaskState.FAILED);
+        leader.write(Change.Delete.of(node(third)));
+        join(db.spare);
+        list(db.spare, "rows1");
+        assertWaits(HELD.formatted("n1"));
+    }
+
+    @Test void replicaOfAHostThatReturnsAsANewNodeHoldsNoOther() {
+        createTwin(1);
         restoreOn(db.home);
         leader.report(db.first, TaskState.FAILED);
         NodeId again = leader.node("n4");
