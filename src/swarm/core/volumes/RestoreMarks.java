@@ -1,5 +1,6 @@
 package swarm.core.volumes;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,12 +32,17 @@ public final class RestoreMarks {
     private RestoreMarks() { }
 
     /// Returns the changes that mark the nodes of a swarm that has just been restored on `self`.
-    public static List<Change> mark(View restored, NodeId self) {
+    public static List<Change> mark(View restored, NodeId self, Instant now) {
         return restored.nodes().stream()
                 .filter(node -> !node.id().equals(self) && !isGone(node, restored))
                 .filter(node -> !marksFor(node).isEmpty())
-                .<Change>map(node -> new Change.Update(withProblems(node, marksFor(node))))
-                .toList();
+                .map(node -> withProblems(joinedBy(node, now), marksFor(node)))
+                .<Change>map(Change.Update::new).toList();
+    }
+
+    /// A node whose clock was ahead at its join must not look as if it had joined again.
+    private static Node joinedBy(Node node, Instant now) {
+        return node.withJoinedMs(Math.min(node.joinedMs(), now.toEpochMilli()));
     }
 
     /// Any other node that is down in the backup may have come back, and taken a slot.

@@ -133,7 +133,7 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
     /// Returns the state of the backup, with this machine as a node; see also `LaterMoves`.
     public static View withNode(View backup, NodeState self, RestoredHost host, Instant now) {
         View admitted = apply(backup, admit(backup, self, host, now), now);
-        View marked = apply(admitted, RestoreMarks.mark(admitted, self.node()), now);
+        View marked = apply(admitted, RestoreMarks.mark(admitted, self.node(), now), now);
         return apply(marked, new LaterMoves(marked.node(self.node()).orElseThrow(), marked)
                 .fromVolumes(host.localVolumes(), host.hostname()), now);
     }

@@ -37,9 +37,14 @@ class LaterMovesTest {
     private LeaderFixture restored() {
         db.leader.write(new Change.Update(db.leader.view.cluster().orElseThrow()
                 .withEpoch(new Epoch(2, "", db.home.text(), db.leader.wallClock()))));
-        db.leader.write(RestoreMarks.mark(db.leader.view, RESTORED).toArray(Change[]::new));
+        markNodes(db.leader);
         db.leader.elect();
         return db.leader;
+    }
+
+    private static void markNodes(LeaderFixture leader) {
+        leader.write(RestoreMarks.mark(leader.view, RESTORED, leader.wallClock())
+                .toArray(Change[]::new));
     }
 
     private List<Change> changes(NodeId id, Instant now, WantedTask... tasks) {
@@ -138,7 +143,7 @@ class LaterMovesTest {
         leader.report(db.first, TaskState.FAILED);
         db.run(10_000);
         Task second = db.assertRunsOn(db.home);
-        leader.write(RestoreMarks.mark(leader.view, RESTORED).toArray(Change[]::new));
+        markNodes(leader);
         leader.report(second, TaskState.FAILED);
         db.run(10_000);
         db.assertRunsOn(db.home);

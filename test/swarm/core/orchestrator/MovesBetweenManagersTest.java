@@ -34,6 +34,10 @@ class MovesBetweenManagersTest {
         return leader.view.node(id).orElseThrow();
     }
 
+    private List<Change> marks(NodeId self) {
+        return RestoreMarks.mark(leader.view, self, leader.wallClock());
+    }
+
     private void restoreOn(NodeId self) {
         restoreOn(self, List.of(db.home, db.spare, third));
     }
@@ -43,7 +47,7 @@ class MovesBetweenManagersTest {
                 leader.write(new Change.Update(node(id).withVolumesListed())));
         managers.forEach(id ->
                 leader.write(new Change.Update(node(id).withRole(Node.Role.MANAGER))));
-        leader.write(RestoreMarks.mark(leader.view, self).toArray(Change[]::new));
+        leader.write(marks(self).toArray(Change[]::new));
         leader.write(new Change.Update(leader.view.cluster().orElseThrow()
                 .withEpoch(new Epoch(2, "", self.text(), leader.wallClock()))));
         leader.elect();
@@ -141,7 +145,7 @@ class MovesBetweenManagersTest {
                 new Change.Update(node(third).withStatus(
                         new Node.Status(Node.State.DOWN, Phrases.LEFT, ""))));
         leader.setStatus(db.spare, Node.State.DOWN);
-        assertEquals(List.of(), RestoreMarks.mark(leader.view, db.home));
+        assertEquals(List.of(), marks(db.home));
     }
 
     @Test void managerThatHasNeverListedItsVolumesIsAwaitedIfItsEngineHasAny() {
@@ -149,7 +153,7 @@ class MovesBetweenManagersTest {
                 leader.write(new Change.Update(node(id).withRole(Node.Role.MANAGER))));
         DataFixture.describeEngine(leader, db.spare, _ -> new Node.Engine("28.5.2",
                 new TreeMap<>(), List.of(new Node.Plugin("Volume", "local"))));
-        leader.write(RestoreMarks.mark(leader.view, db.home).toArray(Change[]::new));
+        leader.write(marks(db.home).toArray(Change[]::new));
         assertEquals(List.of(node(db.spare)),
                 leader.view.nodes().stream().filter(RestoreMarks::isMarked).toList());
     }
@@ -208,7 +212,10 @@ class MovesBetweenManagersTest {
         assertWaits(HELD.formatted("n1"));
     }
 
+    /// Its clock was ahead when it joined.
     @Test void oldCopyDoesNotStopTheTaskOfAWorkerThatReturnsLater() {
+        leader.write(new Change.Update(
+                node(db.home).withJoinedMs(leader.wallClock().plusSeconds(600).toEpochMilli())));
         restoreOn(third, List.of(third));
         register(db.spare);
         list(db.spare, "rows1");
