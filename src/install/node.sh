@@ -54,28 +54,8 @@ refuse_misread_settings() {
     misread=$(sh "$here/settings.sh" check 2>&1) || fail "$misread"
 }
 
-# Sets `saved` to the file with the settings of the process $pid, or to nothing. A daemon keeps the
-# lock beside that file open.
-find_saved_settings() {
-    saved=$(readlink "/proc/$pid/fd"/* | sed -n 's|/lock$|/options|p' | head -n 1)
-    grep -qsx "PID=$pid" "$saved" || saved=
-}
-
-# Prints a setting of the process $pid.
-daemon_setting() {
-    [ -n "$saved" ] || { unsaved_setting "$1"; return; }
-    or_default "$1" "$(last_value "$1" < "$saved")"
-}
-
-# Prints a setting of a daemon without that file (proc(5)). Each option is first joined with its value.
-# COMPAT(0.15.0): refuse such a daemon, as only 0.13.0 and one on a full disk save no settings
-unsaved_setting() {
-    flag=$(echo "${1#SWARM_}" | tr 'A-Z_' 'a-z-')
-    value=$(tr '\0' '\n' < "/proc/$pid/cmdline" \
-        | sed "s/^-H\$/--host/; s/^-H=*/--host=/; /^--$flag\$/{N; s/\n/=/;}" | last_value "--$flag")
-    [ -n "$value" ] || value=$(tr '\0' '\n' < "/proc/$pid/environ" | last_value "$1")
-    or_default "$1" "$(absolute "$1" "$value" "$(readlink "/proc/$pid/cwd")")"
-}
+# Prints a setting of the daemon whose state directory is $state.
+daemon_setting() { or_default "$1" "$(last_value "$1" < "$state/options")"; }
 
 # Prints an option of the command `install`; nothing if it has its default.
 option() {
@@ -92,24 +72,34 @@ possible_daemons() {
     done 2>/dev/null
 }
 
-# Whether the process $pid is root's daemon with the socket or the state directory of the unit, or
-# of the options. The daemon of a container or of a lab is not.
-is_this_hosts_daemon() {
+# Whether the process $pid is a daemon of root outside a container. Sets `state` to the directory
+# whose lock it keeps open.
+is_roots_daemon() {
     # shellcheck disable=SC3013 # POSIX has -ef since 2024
     [ "$(stat -c %u "/proc/$pid")" = 0 ] && [ "/proc/$pid/root" -ef / ] || return
-    find_saved_settings
-    [ "$(cat "$(daemon_setting SWARM_DATA_DIR)/lock")" = "$pid" ] || return
+    state=$(readlink "/proc/$pid/fd"/* | sed -n 's|/lock$||p' | head -n 1)
+    [ "$(cat "$state/lock")" = "$pid" ]
+} 2>/dev/null
+
+# Whether the daemon has the socket or the state directory of the unit, or of the options. The
+# daemon of a lab has neither.
+is_this_hosts_daemon() {
     for name in SWARM_HOST SWARM_DATA_DIR; do
         case $(daemon_setting $name) in
         "$(unit_setting $name)" | "$(or_default $name "$(option $name)")") return 0 ;;
         esac
     done
     return 1
-} 2>/dev/null
+}
 
 # Sets `pid` to this host's daemon, or to nothing.
 find_daemon() {
     for pid in $(possible_daemons); do
+        is_roots_daemon || continue
+        grep -qsx "PID=$pid" "$state/options" \
+            || fail "the daemon with process id $pid has not saved its settings, because it is" \
+                "still starting, older than 0.14.0, or on a full disk; stop it, and try again." \
+                "Containers keep running"
         ! is_this_hosts_daemon || return 0
     done
     pid=

@@ -70,7 +70,6 @@ class JarInstallSoak {
             """);
     }
 
-    /// That daemon saves no options.
     @Test
     void daemonOfTheLastReleaseKeepsItsSettings() throws IOException {
         Path old = Path.of(ReleasedJar.of(ReleasedJar.LAST));

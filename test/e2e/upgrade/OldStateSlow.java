@@ -37,6 +37,8 @@ class OldStateSlow {
     private static final String ADDRESSES_PASSPHRASE = "grüße aus 0.12.0";
     private static final String NAMES = "8f0529d6-names";
     private static final String NAMES_PASSPHRASE = "grüße aus 0.13.0";
+    private static final String HOMES = "028acf2e-homes";
+    private static final String HOMES_PASSPHRASE = "grüße aus 0.14.0";
     static final Path GOLDEN = TestPaths.dir().resolve("golden/state");
 
     @Test
@@ -183,6 +185,21 @@ class OldStateSlow {
     @Test
     void exportOfTheThirteenthReleaseIsImported() throws IOException {
         assertImported(NAMES, NAMES_PASSPHRASE);
+    }
+
+    @Test
+    void killedNodeOfTheFourteenthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(HOMES);
+    }
+
+    @Test
+    void backupOfTheFourteenthReleaseIsRestored() throws IOException {
+        assertRestored(HOMES, HOMES_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheFourteenthReleaseIsImported() throws IOException {
+        assertImported(HOMES, HOMES_PASSPHRASE);
     }
 
     static void assertImported(String recorded, String passphrase) throws IOException {

@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import swarm.core.api.ApiResponse;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
@@ -140,21 +139,6 @@ class MoveDataTest {
         leader.pass(1_000);
         leader.setStatus(site.swarm.id("a"), Node.State.READY);
         assertUndone("a went down");
-    }
-
-    @Test void nodeThatPreparesTheTaskWithoutItsDataNeverStartsIt() {
-        Task old = leader.view.tasks().getFirst();
-        report(begin(), TaskStatus.of(leader.wallClock(), TaskState.READY, "prepared"));
-        assertUndone("that node runs an older version");
-        assertTrue(leader.current(old).serves());
-    }
-
-    @Test void managerThatCannotCopyIsNotAskedToMove() {
-        String service = leader.view.serviceNamed("db").orElseThrow().key();
-        site.swarm.fixed.put("GET /v1.41/services/" + service + "/move",
-                ApiResponse.error(404, "page not found"));
-        assertTrue(site.attempt("service move db.1 b").contains("runs an older version"));
-        assertEquals("a", site.hosts("db"));
     }
 
     @Test void taskThatHasRunOnItsCopyIsNotSentBackToTheOldOne() {

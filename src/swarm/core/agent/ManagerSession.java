@@ -414,9 +414,6 @@ final class ManagerSession {
             if (now >= reserveAt) {
                 reserveAt = now + NodeTimeouts.STANDBY_MS;
                 out.add(new AgentOutput.OpenStandbyLinks());
-                // COMPAT(0.15.0): do not repeat the mounts. The leader drops them only while a
-                // manager runs version 0.13.
-                described = described.filter(sent -> sent.engine().mounts().entries().isEmpty());
             }
         }
         if (now >= unansweredAt()) {

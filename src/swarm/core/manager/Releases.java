@@ -1,6 +1,5 @@
 package swarm.core.manager;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import swarm.core.api.WriteOperation;
 import swarm.core.api.WriteResult;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.SlotRecord;
 import swarm.core.model.StoredObject;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.MemberId;
@@ -36,7 +34,7 @@ import swarm.json.Since;
 /// of this process may run the oldest one. Once the log contains a record of a release, every
 /// member can read that release.
 ///
-/// Also keeps the versions that agents report, for users and for moves of volumes.
+/// Also keeps the versions that agents report, for users.
 final class Releases {
     private final Manager.Self self;
     private final Raft raft;
@@ -78,29 +76,6 @@ final class Releases {
 
     /// Returns the refusal of a client's write that some manager cannot read; empty if all can.
     Optional<ApiResponse> refusal(View latestView, Transaction write) {
-        return oldNodeInMove(latestView, write).or(() -> oldManager(latestView, write));
-    }
-
-    /// Returns the refusal of a move for which a node cannot copy. Without it, the move would fail
-    /// later and be undone.
-    // COMPAT(0.15.0): remove, as all nodes then copy volumes
-    private Optional<ApiResponse> oldNodeInMove(View view, Transaction write) {
-        List<NodeId> involved = new ArrayList<>();
-        for (Change change : write.changes()) {
-            if (change instanceof Change.Update(SlotRecord slot)) {
-                slot.roles().flatMap(roles -> roles.home().relocation())
-                        .filter(move -> move.error().isEmpty() && move.task().isEmpty())
-                        .ifPresent(move -> involved.addAll(List.of(slot.node(), move.target())));
-            }
-        }
-        return involved.stream().filter(id -> registered.getOrDefault(id, "").startsWith("0.13."))
-                .flatMap(id -> view.node(id).stream()).findFirst()
-                .map(node -> ApiResponse.error(501, "cannot move a slot with its data: node "
-                        + name(node) + " runs an older version; upgrade it first, or copy the "
-                        + "data yourself and add --no-copy"));
-    }
-
-    private Optional<ApiResponse> oldManager(View latestView, Transaction write) {
         int least = needed.applyAsInt(write);
         return least <= latestView.release() ? Optional.empty()
                 : others(latestView).entrySet().stream()
@@ -134,9 +109,8 @@ final class Releases {
 
     /// Returns an agent's message without the stored fields that some manager cannot read.
     Optional<AgentMessage.ToManager> readable(View latestView, AgentMessage.ToManager message) {
-        // Heartbeats are many, and nothing of them is stored. Every release can store a HostProbe.
-        boolean passes = message instanceof AgentMessage.Heartbeat
-                || message instanceof AgentMessage.HostsProbed;
+        // Heartbeats are many, and nothing of them is stored.
+        boolean passes = message instanceof AgentMessage.Heartbeat;
         return passes || latestView.release() == Since.RELEASE ? Optional.of(message)
                 : readable(latestView, AgentMessage.ToManager.class, message);
     }

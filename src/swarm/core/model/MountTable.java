@@ -3,14 +3,12 @@ package swarm.core.model;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import swarm.json.Since;
 
 /// The network file systems of a node's machine, by their mount points. A path on one is on a
 /// *share*. The table also has the local file systems that cover a part of a share.
 ///
 /// A node reports what its kernel has now. The leader keeps what it has known before, so that the
 /// empty directory of a failed mount is not taken for a local one.
-@Since(13)
 public record MountTable(SortedMap<String, Entry> entries) {
     public static final MountTable EMPTY = new MountTable(new TreeMap<>());
     /// The most entries of a table. A path on a further share counts as local, and its task stays.

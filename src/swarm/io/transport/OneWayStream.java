@@ -15,9 +15,6 @@ import swarm.runtime.TimeSlice;
 ///
 /// Threads: any may send, and one of the stream's own waits for the receiver.
 public final class OneWayStream {
-    // COMPAT(0.15.0): remove, as all nodes then answer a goodbye
-    private static final int ANSWERED_SINCE = 13;
-
     private final Link link;
     /// Opens when the receiver has answered or left.
     private final CountDownLatch heard = new CountDownLatch(1);
@@ -34,11 +31,6 @@ public final class OneWayStream {
         OneWayStream stream = new OneWayStream(link);
         Thread.ofVirtual().name("stream-end").start(() -> stream.awaitReceiver(left));
         return stream;
-    }
-
-    /// Whether the other end can use a link for more than one stream.
-    static boolean keeps(Link link) {
-        return link.release() >= ANSWERED_SINCE;
     }
 
     private void awaitReceiver(Runnable left) {
@@ -61,9 +53,7 @@ public final class OneWayStream {
         ending = true;
         link.goodbye();
         try {
-            if (keeps(link)) {
-                heard.await();
-            }
+            heard.await();
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
@@ -82,10 +72,8 @@ public final class OneWayStream {
     /// Answers the end of a stream. The stream is complete even if that fails.
     public static void confirm(Link link) {
         try {
-            if (keeps(link)) {
-                link.goodbye();
-                link.endStream();
-            }
+            link.goodbye();
+            link.endStream();
         } catch (IOException gone) {
             // The link still has its stream, and so is not used again.
         }

@@ -153,14 +153,12 @@ public final class RpcClient implements AutoCloseable {
     private Answered open(String addr, RpcRequest request, long replyMs, boolean oneWay)
             throws IOException {
         Optional<Link> idle = oneWay ? links.take(addr) : Optional.empty();
-        if (idle.isPresent() && OneWayStream.keeps(idle.get())) {
+        if (idle.isPresent()) {
             try {
                 return send(addr, idle.get(), true, request, idle.get().timeouts().replyMs());
             } catch (SocketTimeoutException silent) {
                 closeIdle();
             }
-        } else {
-            idle.ifPresent(link -> links.keep(addr, link));
         }
         return send(addr, links.dial(addr), false, request, replyMs);
     }

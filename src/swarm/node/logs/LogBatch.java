@@ -20,8 +20,6 @@ final class LogBatch implements AutoCloseable {
     private static final int BYTES_MAX = 16 << 10;
     /// Counted for each line, for its head and its objects.
     private static final int LINE_BYTES = 32;
-    // COMPAT(0.15.0): remove, as all managers then read several lines from a frame of a link
-    private static final int JOINED_SINCE = 13;
 
     private final int bytesMax;
     private final IoConsumer<List<LogFrame>> sink;
@@ -60,13 +58,7 @@ final class LogBatch implements AutoCloseable {
 
     /// Sends lines to a manager, which reads them with [#parse].
     static void send(FrameChannel link, List<LogFrame> lines) throws IOException {
-        if (link.release() >= JOINED_SINCE) {
-            link.send(joined(lines, LogFrame::bytes));
-            return;
-        }
-        for (LogFrame line : lines) {
-            link.send(line.bytes());
-        }
+        link.send(joined(lines, LogFrame::bytes));
     }
 
     static List<LogFrame> parse(byte[] frame) throws IOException {

@@ -19,10 +19,6 @@ import swarm.core.api.WriteResult;
 import swarm.core.dispatcher.AgentId;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
-import swarm.core.model.ServiceId;
-import swarm.core.model.SlotRecord;
-import swarm.core.model.SlotRoles;
-import swarm.core.model.Version;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.raft.Configuration;
 import swarm.core.raft.HardState;
@@ -141,32 +137,6 @@ class ReleasesTest {
         assertEquals(Optional.empty(), refusalFor(NEW));
     }
 
-    @Test
-    void moveWithDataNeedsTwoNodesThatCanCopy() {
-        ServiceId db = new ServiceId("db");
-        SlotRoles roles = SlotRoles.empty(db, new Version(1)).withHome(
-                SlotRoles.HomeState.NONE.withRelocation(Optional.of(
-                        new SlotRoles.Relocation(new NodeId("n3"), Optional.empty(), ""))));
-        Transaction move = Transaction.update(SlotRecord.empty("db/1", db)
-                .withHome(db, ROWS.node(new NodeId("n2")).orElseThrow(), List.of("rows"))
-                .withRoles(Optional.of(roles)));
-        register("n1", "0.13.0");
-        for (String node : List.of("n2", "n3")) {
-            register(node, "0.13.0");
-            assertEquals(Optional.of("501 cannot move a slot with its data: node " + node
-                    + " runs an older version; upgrade it first, or copy the data yourself and "
-                    + "add --no-copy"), refusal(ROWS, move));
-            register(node, Program.VERSION);
-            assertEquals(Optional.empty(), refusal(ROWS, move));
-        }
-    }
-
-    private void register(String id, String version) {
-        Node node = ROWS.node(new NodeId(id)).orElseThrow();
-        releases.onAgent(new ManagerInput.FromAgent(new AgentId(node.id(), version), "",
-                new AgentMessage.Register(node.description(), version, Optional.empty())));
-    }
-
     private static String inspected(SingleManager leader, long token) throws JsonException {
         leader.read(token);
         ManagerOutput.ReadView read = (ManagerOutput.ReadView) leader.answer(token).orElseThrow();
@@ -186,10 +156,10 @@ class ReleasesTest {
                         Node.Availability.ACTIVE)))), ApiResponse.empty(200)));
         assertEquals("[, ]", inspected(leader, 2));
         long token = 10;
-        for (String version : List.of("0.13.0", Program.VERSION)) {
+        for (String version : List.of("0.14.0", Program.VERSION)) {
             leader.step(new ManagerInput.FromAgent(new AgentId(worker.id(), version), "",
                     new AgentMessage.Register(worker.description(), version, Optional.empty())));
-            assertEquals(version.equals("0.13.0") ? "[0.13.0, " + Program.VERSION + "]" : "[, ]",
+            assertEquals(version.equals("0.14.0") ? "[0.13.0, " + Program.VERSION + "]" : "[, ]",
                     inspected(leader, token++));
         }
         assertEquals(1, leader.manager.committed().release(), "an old manager may still join");

@@ -16,11 +16,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import swarm.io.engine.LogFrame;
 import swarm.io.wire.FrameChannel;
-import swarm.json.Since;
 
 /// How many frames a task's output needs on a link, and that it leaves time for other threads.
 class LogBatchTest {
-    private record Recording(int release, List<byte[]> frames) implements FrameChannel {
+    private record Recording(List<byte[]> frames) implements FrameChannel {
         @Override public void send(byte[] frame) {
             frames.add(frame);
         }
@@ -40,23 +39,18 @@ class LogBatchTest {
 
     @Test
     void aShortOutputIsOneFrame() throws IOException {
-        assertEquals(1, frames(100, false, Since.RELEASE));
+        assertEquals(1, frames(100, false));
     }
 
     @Test
     void aLongOutputIsNotCollectedAsAWhole() throws IOException {
-        int frames = frames(10_000, false, Since.RELEASE);
+        int frames = frames(10_000, false);
         assertTrue(frames > 10 && frames < 100, frames + " frames");
     }
 
     @Test
     void followedLinesAreSentAtOnce() throws IOException {
-        assertEquals(100, frames(100, true, Since.RELEASE));
-    }
-
-    @Test
-    void anOlderLeaderGetsOneLineInEachFrame() throws IOException {
-        assertEquals(100, frames(100, false, 12));
+        assertEquals(100, frames(100, true));
     }
 
     /// There are more tasks than carriers, and the client is never slow.
@@ -83,8 +77,8 @@ class LogBatchTest {
     }
 
     /// Returns the number of frames for this many lines, which must all arrive in their order.
-    private static int frames(int count, boolean followed, int release) throws IOException {
-        Recording link = new Recording(release, new ArrayList<>());
+    private static int frames(int count, boolean followed) throws IOException {
+        Recording link = new Recording(new ArrayList<>());
         List<String> lines = IntStream.range(0, count).mapToObj(number -> number + "\n").toList();
         try (LogBatch batch = new LogBatch(followed, some -> LogBatch.send(link, some))) {
             for (String line : lines) {
