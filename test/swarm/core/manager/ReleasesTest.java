@@ -159,7 +159,7 @@ class ReleasesTest {
         for (String version : List.of("0.14.0", Program.VERSION)) {
             leader.step(new ManagerInput.FromAgent(new AgentId(worker.id(), version), "",
                     new AgentMessage.Register(worker.description(), version, Optional.empty())));
-            assertEquals(version.equals("0.14.0") ? "[0.13.0, " + Program.VERSION + "]" : "[, ]",
+            assertEquals(version.equals("0.14.0") ? "[0.14.0, " + Program.VERSION + "]" : "[, ]",
                     inspected(leader, token++));
         }
         assertEquals(1, leader.manager.committed().release(), "an old manager may still join");

@@ -17,7 +17,6 @@ import swarm.core.model.Epoch;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
-import swarm.core.model.Problem;
 import swarm.core.model.Resources;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
@@ -284,9 +283,7 @@ public final class LeaderFixture {
         TaskStatus status = state != TaskState.RUNNING ? current.status()
                 : current.status().withContainer(new TaskStatus.ContainerStatus("c", 1, 0));
         status = status.withState(wallClock(), state, "").withAppliedAt(wallClock());
-        boolean hasCopied = state == TaskState.READY && current.copy().isPresent();
-        write(new Change.Update(current.withStatus(
-                hasCopied ? status.withProblem(Problem.Kind.COPIED.of("")) : status)));
+        write(new Change.Update(current.withStatus(status)));
     }
 
     /// Lets the agents of all reachable nodes bring their tasks to the desired state.
