@@ -31,7 +31,7 @@ final class MembershipPlayer {
     private static final int DB = 1;
     private static final int SPARE = 2;
     private static final Pattern MOVE =
-            Pattern.compile("service move (db\\.1) (node2|[0-9a-z]{12,25})`");
+            Pattern.compile("(service move (?:--no-copy )?db\\.1 (?:node2|\\w{12,25}))`");
 
     private final Hosts hosts;
     private final List<String> addresses = new ArrayList<>();
@@ -249,7 +249,7 @@ final class MembershipPlayer {
             Matcher move = MOVE.matcher("");
             Lab.await("status offers a whole command", () ->
                     move.reset(manager.swarm("status").out().replaceAll("\\s+", " ")).find());
-            manager.swarm("service", "move", move.group(1), move.group(2)).ok();
+            manager.swarm(move.group(1).split(" ")).ok();
         }
     }
 

@@ -152,6 +152,11 @@ public final class Workload {
         return local() && (label.isEmpty() ? !waitEnds : label.equals("pinned"));
     }
 
+    /// Whether a slot leaves a home that is drained or excluded without any wait.
+    public boolean leavesAtOnce() {
+        return !local() || spec.obj("Labels").str("swarm.data").equals("local");
+    }
+
     /// Returns how long a task waits for its lost node.
     public long waitMs() {
         String label = spec.obj("Labels").str("swarm.data-wait");

@@ -113,7 +113,7 @@ public final class DataUser {
                     .filter(home -> view.node(home).isEmpty()).isPresent();
             if (isHomeless && task.wanted() && task.nodeId().isEmpty()) {
                 users.ask("POST", "/v1.41/services/" + service + "/move?slot=" + task.slot()
-                        + "&node=" + anyHost().node.text(), "{}", _ -> { });
+                        + "&node=" + anyHost().node.text() + "&copy=0", "{}", _ -> { });
             }
         }
         world.time.schedule(POLL_US, () -> moveLater(service));

@@ -256,7 +256,8 @@ final class HostOperations {
 
     private void sendAway(ExpectedSlot slot, SimHost host, long fromMs, long forMs) {
         slot.displace(host);
-        if (!slot.service.pinned()) {
+        boolean waitEnds = forMs + MaintenanceOracle.REACTION_MS > slot.service.waitMs();
+        if (slot.service.leavesAtOnce() || !slot.service.pinned() && waitEnds) {
             slot.release(fromMs + forMs + MaintenanceOracle.REACTION_MS);
         }
     }

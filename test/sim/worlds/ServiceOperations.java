@@ -23,7 +23,7 @@ import swarm.json.Json;
 final class ServiceOperations {
     private static final long GIB = 1L << 30;
     private static final Pattern OFFER =
-            Pattern.compile("waiting for a choice: .*?`swarm service move \\S+ host(\\d+)`");
+            Pattern.compile("waiting for a choice: .*?`swarm service move [^`]+ host(\\d+)`");
 
     enum Kind {
         UPDATE, ROLLBACK, BROKEN_UPDATE, UNFIT_UPDATE, OUTGROW_HOME, EXCLUDE_HOST, SCALE, RELABEL,
@@ -267,7 +267,7 @@ final class ServiceOperations {
 
     private void excludeHost(Workload service) {
         SimHost host = world.any(world.runsOf(service)).host();
-        boolean pinned = service.pinned();
+        boolean pinned = !service.leavesAtOnce();
         oracle.slotsOf(service).forEach(slot -> slot.excluded = Optional.of(host));
         oracle.allow(host, slot -> slot.disturbed |= slot.service == service);
         update(service, constrained(service, "node.id!=" + host.node.text()),

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
@@ -171,11 +172,48 @@ class MoveDataTest {
         assertEquals("a", site.hosts("db"));
     }
 
-    @Test void moveFromALostHomeSaysThatTheTaskStartsEmpty() {
+    private void assertNeedsNoCopy(String slot, String host, String cause) {
+        String refusal = site.attempt("service move " + slot + " " + host);
+        assertTrue(refusal.startsWith("1 ") && refusal.contains(cause), refusal);
+        assertEquals(slot + "\n", site.type("service move --no-copy " + slot + " " + host));
+    }
+
+    @Test void moveFromALostHomeIsRefusedUnlessItAsksForNoCopy() {
         leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
-        assertEquals("WARNING: a is down, so nothing is copied. The task starts with an empty "
-                + "volume rows.\ndb.1\n", site.type("service move db.1 b"));
+        assertNeedsNoCopy("db.1", "b", "no restored data is known on b (volume rows)");
         assertEquals("b", site.hosts("db"));
+    }
+
+    @Test void moveFromALostHomeTakesARestoredVolume() {
+        site.createVolume("b", "rows", Map.of());
+        leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
+        assertEquals("db.1\n", site.type("service move db.1 b"));
+        assertEquals("b", site.hosts("db"));
+    }
+
+    @ParameterizedTest @ValueSource(strings = {"service scale db=2",
+            "service update -d --mount-add type=bind,src=/srv,dst=/srv db",
+            "service create -d --no-resolve-image --mode global " + ROWS + ",readonly reader"})
+    void moveFromALostHomeTakesNoOtherFilesForRestoredOnes(String command) {
+        leader.setStatus(site.swarm.id("c"), Node.Availability.PAUSE);
+        site.type(command);
+        site.createVolume("b", "rows", Map.of());
+        leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
+        assertNeedsNoCopy("db.1", "b", "nothing can be copied from a");
+    }
+
+    @Test void statusOffersAMoveFromALostHomeThatWorks() {
+        leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
+        site.pass(5);
+        commands(site.problems().toString()).stream().filter(line -> line.contains(" move "))
+                .forEach(site::type);
+        assertEquals("b", home());
+    }
+
+    @Test void filesOfAnotherReplicaRefuseAMove() {
+        site.type("service scale db=2");
+        String host = site.hosts("db").substring(1);
+        assertNeedsNoCopy("db.1", host, "has the data of db.2; choose another node");
     }
 
     @Test void wholeCopyOfAnUndoneMoveIsAnOldCopy() {
@@ -183,10 +221,10 @@ class MoveDataTest {
         assertTrue(begin().copy().orElseThrow().volumes().getFirst().stale());
     }
 
-    @Test void moveFromALostHomeNamesTheCopyOfAnUndoneMove() {
+    @Test void moveFromALostHomeRefusesTheCopyOfAnUndoneMove() {
         site.finishCopy("b", "rows");
         leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
-        assertTrue(site.type("service move db.1 b").contains("starts on the files that b has"));
+        assertNeedsNoCopy("db.1", "b", "no restored data");
         assertEquals(List.of(), site.problems().stream().filter(text -> text.contains("rows"))
                 .toList());
     }
@@ -241,12 +279,16 @@ class MoveDataTest {
         assertTrue(fetching().copy().orElseThrow().volumes().getFirst().stale());
     }
 
-    @Test void otherCopyAndPathsAreNamed() {
+    @Test void targetIsToldThatAVolumeFromEarlierDaysIsNotTheSlots() {
         site.createVolume("b", "rows", Map.of());
+        site.pass(2);
+        assertTrue(begin().copy().orElseThrow().volumes().getFirst().stale());
+    }
+
+    @Test void pathsAreNamed() {
         site.type("service update -d --mount-add type=bind,src=/srv,dst=/srv db");
-        assertEquals("WARNING: b has a volume rows already. Unless that is empty, it is used as it "
-                + "is.\nWARNING: path /srv is not copied. The task uses the files that b has "
-                + "there.\ndb.1\n", site.type("service move db.1 b"));
+        assertTrue(site.type("service move db.1 b").startsWith(
+                "WARNING: path /srv is not copied. The task uses the files that b has there.\n"));
         assertEquals(List.of("path /srv"), fetching().copy().orElseThrow().places().stream()
                 .map(VolumeCopy::describe).toList());
     }
@@ -276,13 +318,11 @@ class MoveDataTest {
                 + "the old copy on a. Run `swarm service move worker.1 b` first.\n"));
     }
 
-    @Test void slotWithoutAHomeIsSaidToStartEmpty() {
+    @Test void slotWithoutAHomeStartsEmptyOnlyOnRequest() {
         site.type("service rm db");
         site.type("node update --availability drain a");
         site.run("renamed", ROWS + " db");
-        assertEquals("WARNING: renamed.1 has not run with volume rows yet, so that is not copied "
-                + "from a. The task starts with an empty one.\nrenamed.1\n",
-                site.type("service move renamed.1 b"));
+        assertNeedsNoCopy("renamed.1", "b", "so that is not copied from a");
     }
 
     @Test void statusOffersNoMoveToTheFilesOfAnotherReplica() {
@@ -295,11 +335,7 @@ class MoveDataTest {
     @ParameterizedTest @CsvSource(delimiter = '|', value = {ROWS, ROWS + ",readonly"})
     void stepsFreeBothCopiesFromAGlobalService(String mount) {
         site.create("backup", "--mode global " + mount);
-        CopyGrant refused = grant("b", begin(), "rows");
-        site.swarm.call("POST /services/db/move?slot=1&node=a", "{}");
-        site.swarm.agents = leader::runAgents;
-        site.pass(10);
-        List<String> steps = commands(assertInstanceOf(CopyGrant.Refused.class, refused).reason());
+        List<String> steps = commands(site.attempt("service move db.1 b"));
         site.type(steps.getFirst());
         assertEquals("c", site.hosts("backup"));
         steps.stream().skip(1).forEach(site::type);

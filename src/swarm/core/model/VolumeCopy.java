@@ -14,7 +14,7 @@ import java.util.TreeMap;
 ///   and volumes with options, whose files outlive them.
 public record VolumeCopy(String source, List<Item> volumes, List<Mount> places) {
     /// A volume by its names on both nodes, which a template can make differ. `stale` is set if the
-    /// task's node has a copy of it that lacks data, see [Volume].
+    /// task's node has a volume of that name whose files are not the slot's.
     public record Item(String from, String to, SortedMap<String, String> labels, boolean stale) { }
 
     /// Returns what these mounts need. `before` has the same mounts on the source.
@@ -46,11 +46,11 @@ public record VolumeCopy(String source, List<Item> volumes, List<Mount> places) 
         return place.writtenPath().map(path -> "path " + path).orElse("volume " + place.source());
     }
 
-    /// Returns why a node's stale copies prevent a move there, with the remedies.
+    /// Returns why the files that a node has prevent a move there, with the remedies.
     public static String oldCopy(List<String> volumes) {
         return "that node has an old copy of volume " + String.join(" and ", volumes)
-                + ". To delete it, run " + removal(volumes)
-                + " there. To return to that old data, add --no-copy";
+                + ", or other files under that name. To delete them, run " + removal(volumes)
+                + " there. To start on them instead, add --no-copy";
     }
 
     /// Returns the command that deletes volumes. The containers of ended tasks prevent that.

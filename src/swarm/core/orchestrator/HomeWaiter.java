@@ -32,7 +32,8 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
         if (!home.down() && (runsAtHome() || available && failsElsewhereToo())) {
             return HomeWait.NOT_OVER;
         }
-        if (available && !slot.ownTask().spec().allows(home)) {
+        boolean asksExcludedHome = Storage.waitAtDrain(slot.service().spec()).isPresent();
+        if (available && !asksExcludedHome && !slot.ownTask().spec().allows(home)) {
             // The slot does not ask an excluded home, and must do so once that is allowed again.
             return HomeWait.NOT_OVER;
         }

@@ -6,7 +6,8 @@ import java.util.Optional;
 ///
 /// - `data`: names the volumes and paths on this node; empty if the data is elsewhere.
 /// - `pinned`: whether the slot waits for this node; absent without `data`.
+/// - `dataWait`: how long a slot that is not pinned waits at a drain; empty if it does not.
 /// - `notRepeated`: a drain would end the task, and no other would follow.
 /// - `ignoresStartFirst`: a drain would stop the task before its replacement runs.
-public record NodeSlot(String name, String data, Optional<Boolean> pinned, boolean notRepeated,
-        boolean ignoresStartFirst) { }
+public record NodeSlot(String name, String data, Optional<Boolean> pinned, String dataWait,
+        boolean notRepeated, boolean ignoresStartFirst) { }

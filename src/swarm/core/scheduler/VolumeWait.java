@@ -24,6 +24,7 @@ import swarm.core.volumes.VolumeChoice;
 record VolumeWait(VolumeChoice choice, View view) {
     /// The most hosts that a message names for one volume.
     private static final int HOSTS_MAX = 5;
+    private static final String NO_COPY = "--no-copy ";
 
     /// The node with the task's volumes cannot take it.
     Problem forNode(Node node, String obstacle, SortedMap<NodeId, NodeInfo> nodes) {
@@ -48,7 +49,8 @@ record VolumeWait(VolumeChoice choice, View view) {
                 : "If it replaces " + other.serviceName() + ", run `swarm service rm "
                         + other.serviceName() + "`. ";
         String apart = otherNode(nodes, node).filter(_ -> canBeMoved())
-                .map(word -> " To give it a volume of its own, run " + move(word) + ".").orElse("");
+                .map(word -> " To give it a volume of its own, run " + move(NO_COPY + slot(), word)
+                        + ".").orElse("");
         String cause = "waiting for a choice: " + SlotRecord.name(other) + " writes to volume "
                 + rival.copy().name() + " on " + host(node)
                 + ", and a second server there could damage the files";
@@ -98,15 +100,19 @@ record VolumeWait(VolumeChoice choice, View view) {
     private String command(Node node) {
         String word = view.nameOrId(node);
         if (canBeMoved()) {
-            return move(word);
+            return move(choice.nodes().contains(node) ? slot() : NO_COPY + slot(), word);
         }
         String key = word.equals(host(node)) ? "node.hostname" : "node.id";
         return "`swarm service update --constraint-add " + key + "==" + word + " "
                 + choice.task().serviceName() + "`";
     }
 
-    private String move(String node) {
-        return "`swarm service move " + SlotRecord.name(choice.task()) + " " + node + "`";
+    private String slot() {
+        return SlotRecord.name(choice.task());
+    }
+
+    private static String move(String slot, String node) {
+        return "`swarm service move " + slot + " " + node + "`";
     }
 
     private boolean canBeMoved() {

@@ -11,7 +11,6 @@ import static swarm.core.orchestrator.DataFixture.spec;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -70,20 +69,35 @@ final class DataWaitTest {
                 .filter(task -> task.state() == TaskState.ASSIGNED).count());
     }
 
-    @Test void finiteWaitEndsWithADrainOrARemovalAndForeverDoesNot() {
-        for (Consumer<DataFixture> end : List.<Consumer<DataFixture>>of(
-                db -> db.leader.setStatus(db.home, Node.Availability.DRAIN),
-                db -> db.leader.write(
-                        Change.Delete.of(db.leader.view.node(db.home).orElseThrow())))) {
-            for (String wait : List.of("20h", "forever")) {
-                DataFixture db = lost("", label(wait));
-                db.leader.pass(10 * 3_600_000);
-                Task waiting = db.pending();
-                end.accept(db);
-                assertEquals(Optional.of(db.spare).filter(_ -> !wait.equals("forever")),
-                        db.leader.current(waiting).nodeId());
-            }
+    @Test void finiteWaitEndsWithARemovalAndForeverDoesNot() {
+        for (String wait : List.of("20h", "forever")) {
+            DataFixture db = lost("", label(wait));
+            db.leader.pass(10 * 3_600_000);
+            Task waiting = db.pending();
+            db.leader.write(Change.Delete.of(db.leader.view.node(db.home).orElseThrow()));
+            assertEquals(Optional.of(db.spare).filter(_ -> !wait.equals("forever")),
+                    db.leader.current(waiting).nodeId());
         }
+    }
+
+    @Test void timeOfTheLabelCountsAtADrain() {
+        for (Node.State state : List.of(Node.State.READY, Node.State.DOWN)) {
+            DataFixture db = new DataFixture("", label("10m"));
+            db.leader.setStatus(db.home, state);
+            db.leader.setStatus(db.home, Node.Availability.DRAIN);
+            db.run(590_000);
+            assertEquals(List.of(), db.running());
+            assertTrue(db.pending().status().err().endsWith("after 10m (label swarm.data-wait)"));
+            db.run(80_000);
+            db.assertRunsOn(db.spare);
+        }
+    }
+
+    @Test void timeOfTheLabelDoesNotEndWithAConstraint() {
+        DataFixture db = new DataFixture("", label("10m"));
+        db.leader.update(DB, spec(1, "i", DataFixture.NOT_HOME, label("10m")));
+        db.run(590_000);
+        assertEquals(List.of(db.first.id()), db.running().stream().map(Task::id).toList());
     }
 
     @Test void labelThatIsSetDuringTheWaitEndsIt() {

@@ -27,8 +27,12 @@ final class PinnedSlotTest {
 
     /// Returns the refusal, or "".
     private static String move(DataFixture db, long slot, NodeId node) {
+        return move(db, slot, node, "");
+    }
+
+    private static String move(DataFixture db, long slot, NodeId node, String more) {
         ApiResponse answer = LeaderFixtures.ask(db.leader, "POST",
-                "/services/db/move?slot=" + slot + "&node=" + node, "");
+                "/services/db/move?slot=" + slot + "&node=" + node + more, "");
         return answer.status() == 200 ? "" : answer.message();
     }
 
@@ -98,7 +102,7 @@ final class PinnedSlotTest {
             Task first = db.newest();
             db.leader.setStatus(db.spare, Node.State.DOWN);
             if (moved) {
-                assertEquals("", move(db, 2, db.home));
+                assertEquals("", move(db, 2, db.home, "&copy=0"));
             }
             db.run(10_000);
             assertEquals(moved, db.nodesBySlot().containsKey(2L));
@@ -117,7 +121,7 @@ final class PinnedSlotTest {
             db.run(300_000);
             assertEquals(List.of(), db.running(), labels);
         }
-        for (String labels : List.of("'swarm.data':'local'", "'swarm.data-wait':'1h'",
+        for (String labels : List.of("'swarm.data':'local'", "'swarm.data-wait':'0s'",
                 "'swarm.data':'none'", "'swarm.data':'shared'")) {
             DataFixture db = drainedWithPath(labels);
             db.assertRunsOn(db.spare);
@@ -162,7 +166,7 @@ final class PinnedSlotTest {
 
     @Test void waitForARemovedNodeEndsWithAMoveOrWithALabel() {
         for (Consumer<DataFixture> end : List.<Consumer<DataFixture>>of(
-                db -> move(db, 1, db.spare),
+                db -> move(db, 1, db.spare, "&copy=0"),
                 db -> db.leader.update(DB, spec(1, "i", "", DataFixture.LOCAL)))) {
             DataFixture db = new DataFixture("", "");
             db.leader.write(Change.Delete.of(db.leader.view.node(db.home).orElseThrow()));

@@ -17,7 +17,8 @@ import swarm.runtime.Time;
 
 /// Gets the data for one task of a move, on a thread of its own. It first looks at what this node
 /// has, and fails before the old task is stopped if that does not fit. A volume with files is used
-/// as it is. The others are fetched, and are whole only together, see [CopiedVolumes].
+/// only if the data has moved there. The others are fetched, and are whole only together, see
+/// [CopiedVolumes].
 final class VolumeFetch {
     /// The interval of the reports, each of which is a write to the log.
     private static final long REPORT_MS = 2_000;
