@@ -175,6 +175,7 @@ uninstall)
     choose_installation
     [ -e "$PREFIX/lib/swarm" ] || [ -e "$PREFIX/lib/swarm.new" ] \
         || { echo "swarm is not installed in $PREFIX."; exit; }
+    refuse_other_daemon
     stop_and_remove
     ;;
 copy)

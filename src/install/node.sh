@@ -147,6 +147,17 @@ refuse_lost_settings() {
 $lost"
 }
 
+# Refuses a command whose options name another daemon than the unit's.
+refuse_other_daemon() {
+    for name in SWARM_HOST SWARM_DATA_DIR; do
+        named=$(option $name) own=$(unit_setting $name)
+        # shellcheck disable=SC3013 # POSIX has -ef since 2024
+        [ "${named:-$own}" = "$own" ] || [ "${named#unix://}" -ef "${own#unix://}" ] \
+            || fail "$named is not that of this host's daemon; to end that other daemon, use" \
+                "\`daemon --stop\`, or else omit the option and $name"
+    done
+}
+
 # Another unit would start its daemon again, beside that of swarm.service.
 refuse_other_unit() {
     [ -n "$pid" ] || return 0

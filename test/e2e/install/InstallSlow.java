@@ -53,6 +53,7 @@ class InstallSlow {
             swarm init --advertise-addr 127.0.0.1 2> /warned
             grep -F 'this node will not start at boot. Run `swarm install`' /warned
             first=$(main)
+            swarm --data-dir /trial uninstall 2>&1 | grep -F "/trial is not that of this host's"
             [ "$first" = "$(cat /var/lib/swarm/lock)" ]
             : 'the jar has the same files as make, and enables the unit'
             swarm install | grep -Fx 'All files are already in place.'

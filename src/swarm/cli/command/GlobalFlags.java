@@ -28,6 +28,10 @@ public final class GlobalFlags {
     private boolean fellBack;
     /// Whether it has chosen the usual place of a user's daemon, although the host has a node.
     private boolean besideHostNode;
+    /// Whether the user has named the daemon by its socket, and by its state directory. A variable
+    /// does not count if the command line has the other name.
+    private boolean namesHost;
+    private boolean namesDirectory;
 
     Flag find(String name, boolean letter) {
         return Flag.find(TABLE, name, letter);
@@ -57,11 +61,15 @@ public final class GlobalFlags {
     /// Sets the flags that were not given. DOCKER_HOST normally names the engine of the local
     /// daemon, which cannot be reached by ssh. An ssh address there means a remote daemon.
     public void complete(Environment environment) throws CommandException {
+        boolean hasHostFlag = values.containsKey("host");
+        boolean hasDirectoryFlag = values.containsKey("data-dir");
         for (String name : List.of("host", "data-dir", "engine", "group", "hostname", "api-addr",
                 "metrics-addr", "tlscacert", "tlscert", "tlskey")) {
             otherwise(name, environment.env("SWARM_" + name.toUpperCase(Locale.ROOT)
                     .replace('-', '_')));
         }
+        namesHost = hasHostFlag || !hasDirectoryFlag && values.containsKey("host");
+        namesDirectory = hasDirectoryFlag || !hasHostFlag && values.containsKey("data-dir");
         String docker = environment.env("DOCKER_HOST");
         if (text("host").isEmpty() && docker.startsWith("ssh://")) {
             throw CommandException.of("cannot reach the daemon of " + docker + ": swarm does "
@@ -89,6 +97,19 @@ public final class GlobalFlags {
         if (fellBack) {
             values.put("host", HostNode.ADDRESS);
         }
+    }
+
+    public boolean namesHost() {
+        return namesHost;
+    }
+
+    public boolean namesDirectory() {
+        return namesDirectory;
+    }
+
+    /// Replaces the socket with that of the state directory's daemon.
+    public void useHost(String host) {
+        values.put("host", host);
     }
 
     public boolean fellBack() {

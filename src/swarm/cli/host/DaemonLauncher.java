@@ -117,8 +117,8 @@ final class DaemonLauncher {
     static String stop(GlobalFlags global) throws CommandException {
         Path state = Path.of(global.text("data-dir"));
         try {
-            Optional<ProcessHandle> named = owner(state);
-            if (named.isEmpty() || !locks(named.get(), state)) {
+            Optional<ProcessHandle> named = running(state);
+            if (named.isEmpty()) {
                 return "No daemon uses the state directory " + state + ".";
             }
             ProcessHandle daemon = named.get();
@@ -131,6 +131,12 @@ final class DaemonLauncher {
         } catch (IOException failed) {
             throw CommandException.of("stop the daemon in " + state, failed);
         }
+    }
+
+    /// Returns the process that holds the lock of the state directory.
+    static Optional<ProcessHandle> running(Path state) throws IOException {
+        Optional<ProcessHandle> named = owner(state);
+        return named.isPresent() && locks(named.get(), state) ? named : Optional.empty();
     }
 
     /// The command is gone with the first thread, even if the parent has not waited for it. The
@@ -214,7 +220,7 @@ final class DaemonLauncher {
         return daemon.start();
     }
 
-    private static boolean answers(String host) {
+    static boolean answers(String host) {
         try (HttpClient http = new HttpClient(Endpoint.parse(host), Timeouts.NONE, 0);
                 var call = http.send(new Request("GET", "/_ping", Headers.NONE), new byte[0])) {
             return call.status() == 200;

@@ -100,6 +100,7 @@ public final class HostEnvironment implements Environment {
         try (Wait _ = showsProgress ? Wait.SILENT
                 : waitFor("the daemon's answer; it may need the swarm's leader or the engine")) {
             if (http.isEmpty()) {
+                findSocket();
                 http = Optional.of(new HttpClient(endpoint(), Timeouts.NONE, 1));
             }
             ClientResponse call = parts.isPresent() ? http.get().send(request, parts.get())
@@ -117,6 +118,12 @@ public final class HostEnvironment implements Environment {
                     + (!global.remote() ? "" : endpoint().tls().isEmpty()
                     ? "; if the daemon uses TLS, set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH"
                     : "; if the daemon refuses the certificate, its log says why") + continuing);
+        }
+    }
+
+    private void findSocket() throws CommandException {
+        if (global.namesDirectory()) {
+            NamedDaemon.resolve(global);
         }
     }
 
@@ -344,6 +351,7 @@ public final class HostEnvironment implements Environment {
 
     @Override
     public int runDocker(List<String> words) throws CommandException {
+        findSocket();
         return DockerClient.run(global, words);
     }
 
@@ -364,6 +372,7 @@ public final class HostEnvironment implements Environment {
 
     @Override
     public boolean startDaemon() throws CommandException {
+        findSocket();
         if (global.remote()) {
             return false;
         }
@@ -389,6 +398,9 @@ public final class HostEnvironment implements Environment {
         if (global.remote()) {
             throw CommandException.of("cannot stop the daemon at " + global.text("host")
                     + "; run the command on that machine");
+        }
+        if (global.namesHost()) {
+            NamedDaemon.resolve(global);
         }
         try (Wait _ = waitFor("the daemon to stop")) {
             return DaemonLauncher.stop(global);

@@ -84,6 +84,7 @@ record Settings(Path dataDir, Path socket, Optional<String> engine, Optional<Str
         Map<String, String> all = new TreeMap<>(environment);
         all.keySet().retainAll(VARIABLES);
         flags.forEach((flag, value) -> all.put(variable(flag), value));
+        all.put("SWARM_HOST", host());
         all.values().removeIf(String::isEmpty);
         StringBuilder lines = new StringBuilder("PID=" + ProcessHandle.current().pid());
         all.forEach((name, value) -> {
