@@ -1,13 +1,11 @@
 package swarm.cli;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import swarm.cli.command.Args;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
-import swarm.cli.command.Environment;
 import swarm.cli.command.Flag;
 import swarm.cli.command.ResolvedImage;
 import swarm.cli.command.SpecPatch;
@@ -62,9 +60,10 @@ final class RunCommand {
                 CommandContext.read(Service.class, service), nodes);
         ResolvedImage image = args.has("image")
                 ? ResolvedImage.of(context, args.last("image").asStr()) : ResolvedImage.NONE;
-        if (hasInput()) {
-            context.environment.printError("WARNING: the command gets no standard input; to give "
-                    + "it some, use `" + context.environment.program() + " exec -i`.\n");
+        if (!StandardInput.isEmpty(context.environment)) {
+            throw CommandException.of("it would not get standard input, which has data or is "
+                    + "still open; use `swarm exec -i` to pass input, or else add </dev/null "
+                    + "(for ssh, -n)");
         }
         BooleanSupplier interrupted = context.environment.deferInterrupt();
         while (!interrupted.getAsBoolean()) {
@@ -82,15 +81,6 @@ final class RunCommand {
             context.environment.pause(1);
         }
         return RunJob.INTERRUPTED;
-    }
-
-    /// Input that waits is not an error: it may be the rest of the script that has this command.
-    private boolean hasInput() {
-        try {
-            return context.environment.open(Environment.STANDARD).available() > 0;
-        } catch (IOException | CommandException closed) {
-            return false;
-        }
     }
 
     /// Returns false if another run has the name. A request that fails may have made the job.

@@ -4,6 +4,7 @@ import e2e.CommandResult;
 import e2e.Lab;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -98,6 +99,8 @@ public final class LabEnvironment implements InvocationHandler {
                 case "env" -> variables.getOrDefault(args[0], host.env((String) args[0]));
                 case "terminal", "interactive", "startDaemon" -> false;
                 case "readHidden" -> new byte[0];
+                case "open" -> args[0].equals(Environment.STANDARD) ? InputStream.nullInputStream()
+                        : host.open((String) args[0]);
                 case "onInterrupt" -> null;
                 case "deferInterrupt" -> (BooleanSupplier) () -> false;
                 case "hints" -> Invocation.ofClassPath(

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -89,11 +92,31 @@ class RunCommandTest {
                 .map(SlotRecord::key).filter(key -> key.contains("-run-")).toList());
     }
 
-    @Test void inputThatTheCommandDoesNotGetIsNamed() {
+    @Test void inputIsRefusedAndStaysUnread() throws IOException {
         site.create("db", ROWS);
+        world.pipe = Optional.of(new ByteArrayInputStream(new byte[] {'x'}));
+        run(125, "db load");
+        assertTrue(world.err.toString().contains("not get standard input"), world.err::toString);
+        assertEquals('x', world.pipe.get().read());
+        assertEquals(Json.obj(), job);
+    }
+
+    @Test void pipeThatIsStillOpenIsRefused() throws IOException {
+        site.create("db", ROWS);
+        try (PipedOutputStream slowProgram = new PipedOutputStream()) {
+            world.pipe = Optional.of(new PipedInputStream(slowProgram));
+            run(125, "db load");
+        }
+        assertEquals(Json.obj(), job);
+    }
+
+    @Test void emptyFileOrTerminalIsNoInput() {
+        site.create("db", ROWS);
+        world.saved.put(Environment.STANDARD, new byte[0]);
+        run(0, "db dump");
         world.saved.put(Environment.STANDARD, new byte[] {'x'});
-        run(0, "db load");
-        assertTrue(world.err.toString().contains("gets no standard input"), world.err::toString);
+        world.isInteractive = true;
+        run(0, "db dump");
     }
 
     @Test void commandRunsAtTheHomeAlsoWithoutATask() {

@@ -64,6 +64,11 @@ final class ScriptedEnvironment implements Environment {
     boolean isRoot = true;
     boolean isInSocketsGroup;
     String input = "";
+    /// Standard input as a stream; empty if it is one of the `saved` files.
+    Optional<InputStream> pipe = Optional.empty();
+    boolean isInteractive;
+    /// What Docker's client does.
+    Runnable docker = () -> { };
     /// The backups that commands have written: passphrase and content.
     final Map<String, String> files = new TreeMap<>();
     /// The files that commands can read, besides those that `file` names.
@@ -225,7 +230,7 @@ final class ScriptedEnvironment implements Environment {
 
     @Override
     public boolean interactive() {
-        return false;
+        return isInteractive;
     }
 
     @Override
@@ -245,7 +250,8 @@ final class ScriptedEnvironment implements Environment {
 
     @Override
     public InputStream open(String path) throws CommandException {
-        return new ByteArrayInputStream(file(path));
+        return path.equals(STANDARD) && pipe.isPresent() ? pipe.get()
+                : new ByteArrayInputStream(file(path));
     }
 
     @Override
@@ -293,6 +299,7 @@ final class ScriptedEnvironment implements Environment {
     @Override
     public int runDocker(List<String> words) {
         events.add("docker " + String.join(" ", words));
+        docker.run();
         return output.status();
     }
 
