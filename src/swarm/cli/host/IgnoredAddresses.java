@@ -22,6 +22,7 @@ final class IgnoredAddresses {
     private static final Pattern SERVICE = Pattern.compile("(?m)^(?= {0,2}\\S)");
     private static final Pattern LABEL = Pattern.compile(
             "(?m)^ {8}" + Pattern.quote(HostSettings.PUBLISH_ADDR) + ": ['\"]?([^'\"\n]*)");
+    private static final Pattern ANY_PORT = Pattern.compile("(?m) target: \\d+$");
 
     private IgnoredAddresses() { }
 
@@ -34,11 +35,26 @@ final class IgnoredAddresses {
             if (!address.equals("::") && !isLabelled(warning, config)) {
                 throw CommandException.of("cannot deploy: port " + warning.group("port")
                         + " would be open at all addresses, because Docker's client drops the "
-                        + "address; remove it, and give the service the label "
-                        + HostSettings.PUBLISH_ADDR + "=" + labelValue(address)
-                        + " under deploy.labels");
+                        + "address; " + remedy(warning, config));
             }
         }
+    }
+
+    /// The label applies to all ports of a service, so it is offered only if all have the address.
+    private static String remedy(MatchResult warning, String config) {
+        String value = labelValue(warning.group("address"));
+        String services = String.join("", servicesWith(warning, config));
+        String otherPorts = services;
+        for (MatchResult other : WARNING.matcher(config).results().toList()) {
+            if (labelValue(other.group("address")).equals(value)) {
+                otherPorts = port(other).matcher(otherPorts).replaceAll("");
+            }
+        }
+        if (services.isEmpty() || ANY_PORT.matcher(otherPorts).find()) {
+            return "remove that port, or only its address if all may reach it";
+        }
+        return "remove it, and give the service the label " + HostSettings.PUBLISH_ADDR + "="
+                + value + " under deploy.labels";
     }
 
     private static String labelValue(String address) {
@@ -50,13 +66,20 @@ final class IgnoredAddresses {
 
     /// The warning names no service, so all that have such a port need the label.
     private static boolean isLabelled(MatchResult warning, String config) {
-        String published = warning.group("published").split("-")[0];
-        Pattern port = Pattern.compile(" target: " + warning.group("target") + "\n"
-                + (published.matches("0?") ? "" : " +published: \"?" + published + "\"?\n")
-                + " +protocol: " + Optional.ofNullable(warning.group("protocol")).orElse(""));
-        List<String> services = SERVICE.splitAsStream(config).filter(port.asPredicate()).toList();
+        List<String> services = servicesWith(warning, config);
         return !services.isEmpty() && services.stream().allMatch(service -> subnet(service)
                 .filter(subnet -> covers(subnet, warning.group("address"))).isPresent());
+    }
+
+    private static List<String> servicesWith(MatchResult warning, String config) {
+        return SERVICE.splitAsStream(config).filter(port(warning).asPredicate()).toList();
+    }
+
+    private static Pattern port(MatchResult warning) {
+        String published = warning.group("published").split("-")[0];
+        return Pattern.compile(" target: " + warning.group("target") + "\n"
+                + (published.matches("0?") ? "" : " +published: \"?" + published + "\"?\n")
+                + " +protocol: " + Optional.ofNullable(warning.group("protocol")).orElse(""));
     }
 
     private static Optional<Subnet> subnet(String service) {
