@@ -23,11 +23,15 @@ final class NamedServices {
         }
     }
 
+    /// Returns the request that lists the services of a stack.
+    static String stackPath(String stack) throws CommandException {
+        return "/services?" + CommandContext.filters(List.of("label=" + STACK_LABEL + "=" + stack));
+    }
+
     /// Returns the services of the stack. `verb` says in an error what the command does with it.
     static List<Json.Obj> ofStack(CommandContext context, String verb) throws CommandException {
         String stack = context.args.text("stack");
-        List<Json.Obj> services = context.list("/services?"
-                + CommandContext.filters(List.of("label=" + STACK_LABEL + "=" + stack)));
+        List<Json.Obj> services = context.list(stackPath(stack));
         if (services.isEmpty()) {
             throw CommandException.of("cannot " + verb + " stack " + stack + ": it has no "
                     + "services; `swarm stack ls` lists the stacks");

@@ -7,13 +7,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The words of `stack deploy`, split into its stack files and all others.
-record DeployWords(List<String> files, List<String> others) {
+public record DeployWords(List<String> files, List<String> others) {
     private static final Pattern LONG = Pattern.compile("--compose-file(?:=(?<file>.*))?");
     /// Switches may come before the `c`, as in `-dc`.
     private static final Pattern SHORT = Pattern.compile("(?<switches>-[dq]*)c=?(?<file>.+)?");
+    private static final String DETACH = "(--detach|-q*dq*)(=.*)?";
+    /// (Go's `strconv.ParseBool`)
+    private static final String NO_DETACH = "(--detach|-q*d)=(0|f|F|false|False|FALSE)";
 
     /// Returns nothing for words that deploy no file.
-    static Optional<DeployWords> parse(List<String> words) {
+    public static Optional<DeployWords> parse(List<String> words) {
         DeployWords parsed = new DeployWords(new ArrayList<>(), new ArrayList<>());
         for (int next = 0; next < words.size(); ) {
             String word = words.get(next++);
@@ -45,6 +48,21 @@ record DeployWords(List<String> files, List<String> others) {
         boolean hasVerb = others.contains("deploy") || others.contains("up");
         boolean asksHelp = others.contains("--help") || others.contains("-h");
         return hasVerb && !asksHelp && !files.isEmpty() && others.getFirst().equals("stack");
+    }
+
+    /// Returns the stack's name if the client is to wait for its services.
+    public Optional<String> awaitedStack() {
+        boolean waits = false;
+        String stack = "";
+        for (int at = 1; at < others.size(); at++) {
+            String word = others.get(at);
+            if (word.matches(DETACH)) {
+                waits = word.matches(NO_DETACH);
+            } else if (!word.startsWith("-") && !others.get(at - 1).equals("--resolve-image")) {
+                stack = word;
+            }
+        }
+        return waits ? Optional.of(stack) : Optional.empty();
     }
 
     /// Returns the words that run `stack VERB` on the files, with these further words.

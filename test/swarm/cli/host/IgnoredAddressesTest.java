@@ -37,10 +37,16 @@ class IgnoredAddressesTest {
                     published: 8082
                     protocol: tcp
             """;
+    private static final String NO_LABEL =
+            "remove that port, or only its address if all may reach it";
 
     private static String refusal(String port, String label) {
-        return assertThrows(CommandException.class,
-                () -> IgnoredAddresses.check(CONFIG.formatted(port, label))).getMessage();
+        return refusal(CONFIG.formatted(port, label));
+    }
+
+    private static String refusal(String config) {
+        return assertThrows(CommandException.class, () -> IgnoredAddresses.check(config))
+                .getMessage();
     }
 
     @Test void addressIsRefusedWithItsLabel() {
@@ -50,7 +56,36 @@ class IgnoredAddressesTest {
                 refusal("127.0.0.1:8082:80/tcp", "loopback"));
         assertTrue(refusal("[::1]:8081:80/tcp", "10.0.0.0/8").contains("=loopback"));
         assertTrue(refusal("10.1.0.1:8081:80/tcp", "10.2.0.0/16").contains("=10.1.0.1 "));
-        assertTrue(refusal("127.0.0.1::80/tcp", "loopback").contains("=loopback"));
+    }
+
+    @Test void labelIsOfferedOnlyIfAllPortsOfTheServiceHaveTheAddress() {
+        String two = CONFIG.formatted("127.0.0.1:8082:80/tcp", "loopback") + """
+                      - mode: ingress
+                        target: 443
+                        published: 443
+                        protocol: tcp
+                """;
+        String other = "ignoring IP-address (%s:443:443/tcp)\n";
+        assertTrue(refusal(two).endsWith(NO_LABEL), refusal(two));
+        assertTrue(refusal(two + other.formatted("10.1.0.1")).endsWith(NO_LABEL));
+        assertTrue(refusal(two + other.formatted("127.0.0.1")).contains("=loopback"));
+        // An old client does not show the services.
+        assertTrue(refusal(other.formatted("127.0.0.1")).endsWith(NO_LABEL));
+    }
+
+    @Test void stackIsAwaitedInEveryFormOfTheOption() {
+        for (String rest : List.of("--detach=false s", "s -d=0 --resolve-image never",
+                "-d -qd=False s --prune")) {
+            assertEquals(Optional.of("s"), awaited(rest), rest);
+        }
+        for (String rest : List.of("s", "--detach=true s", "--detach=false -d s")) {
+            assertEquals(Optional.empty(), awaited(rest), rest);
+        }
+    }
+
+    private static Optional<String> awaited(String rest) {
+        return DeployWords.parse(List.of(("stack deploy -c a " + rest).split(" ")))
+                .flatMap(DeployWords::awaitedStack);
     }
 
     @Test void addressMayStayBesideItsLabel() throws CommandException {
