@@ -25,7 +25,7 @@ final class NamedDaemon {
         Path state = Path.of(global.text("data-dir"));
         String host = global.text("host");
         try {
-            if (global.namesHost() && (global.remote() || mayListenAt(state, host))) {
+            if (global.namesHost() && (global.remote() || isAgreed(global, state))) {
                 return;
             }
             boolean isTaken = liveHost(state).isEmpty()
@@ -44,11 +44,11 @@ final class NamedDaemon {
         }
     }
 
-    /// Returns whether the directory has nothing against a socket that the user has named. It may
-    /// be unreadable, or its daemon may have failed to save the socket on a full disk.
-    private static boolean mayListenAt(Path state, String host) throws IOException {
-        return savedHost(state).map(saved -> isSame(saved, host))
-                .orElse(!Files.notExists(state.resolve("lock")));
+    /// Returns whether the directory has saved the named socket. If it is unreadable, or its disk
+    /// was too full for that file, a user who has named both is trusted.
+    private static boolean isAgreed(GlobalFlags global, Path state) throws IOException {
+        return savedHost(state).map(saved -> isSame(saved, global.text("host")))
+                .orElse(global.namesDirectory() && !Files.notExists(state.resolve("lock")));
     }
 
     private static Optional<String> liveHost(Path state) throws IOException {
