@@ -80,6 +80,7 @@ final class LogReader {
                 case SegmentScan.Unused found -> unused.put(number, found.fileBytes());
                 case SegmentScan.TornAtStart torn -> { }
                 case SegmentScan.Segment newest -> {
+                    refuseGapAfter(number, numbers, disk);
                     boolean prepared = unused.getOrDefault(number + 1, 0) == newest.fileBytes();
                     LogReader chain = new LogReader(back(disk, seal, numbers, newest), prepared);
                     chain.replay(disk, snapshot);
@@ -88,6 +89,19 @@ final class LogReader {
             }
         }
         return Optional.empty();
+    }
+
+    /// Throws if a number is missing between the newest segment in use and a prepared one. No crash
+    /// leaves such a gap: a file gets its name only after the one before it, and `Wal` releases
+    /// files from the highest number down.
+    private static void refuseGapAfter(long newest, TreeSet<Long> numbers, Disk disk)
+            throws CorruptLogException {
+        for (long number = numbers.last(); number > newest; number--) {
+            if (!numbers.contains(number)) {
+                throw new CorruptLogException(disk.pathOf(name(number)),
+                        "the newest segment of the log is missing");
+            }
+        }
     }
 
     private static List<SegmentScan.Segment> back(Disk disk, Seal seal, TreeSet<Long> numbers,

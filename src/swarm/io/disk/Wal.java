@@ -106,9 +106,10 @@ public final class Wal implements AutoCloseable {
     }
 
     /// Gives up the segment that was copied and those that a crash has left. The next segment
-    /// takes over the blocks of one of them.
+    /// takes over the blocks of one of them. The highest goes first, so that a crash leaves no gap
+    /// above the newest segment.
     private void releaseNeedless() throws IOException {
-        for (String name : disk.list()) {
+        for (String name : disk.list().reversed()) {
             if (LogReader.number(name).filter(number -> !placed.needs(number)).isPresent()) {
                 next.reuse(name);
             }

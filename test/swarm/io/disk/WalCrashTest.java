@@ -1,6 +1,7 @@
 package swarm.io.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -186,6 +187,24 @@ class WalCrashTest {
             } else {
                 disk.crash();
             }
+        }
+    }
+
+    /// Starts that were killed or had no room can leave several unused segments.
+    @Test void crashWhileUnusedSegmentsAreReleasedLeavesNoGap() throws IOException {
+        for (int operations = 0; operations < 20; operations++) {
+            Run run = new Run(operations);
+            for (long unused = 2; unused <= 4; unused++) {
+                run.disk.put(LogReader.name(unused), new byte[SEGMENT_BYTES]);
+            }
+            run.disk.crashAfter(operations);
+            assertThrows(SimDisk.Crashed.class, () -> {
+                while (true) {
+                    run.reopen("before the crash");
+                }
+            });
+            run.disk.crash();
+            run.reopen("after " + operations + " operations");
         }
     }
 

@@ -258,6 +258,20 @@ class WalTest {
         assertTrue(message.contains("gap"), message);
     }
 
+    @Test void missingNewestSegmentIsRefused() throws IOException {
+        Wal wal = smallLog();
+        wal.append(List.of(entry(4, 7000)));
+        wal.sync();
+        while (wal.maintain()) {
+            continue;
+        }
+        disk.delete(segment(2));
+        String message = assertThrows(CorruptLogException.class, () -> reopen(SnapshotMeta.NONE))
+                .getMessage();
+        assertTrue(message.contains(segment(2) + ": the newest segment"), message);
+        assertEquals(List.of(segment(1), segment(3)), disk.list());
+    }
+
     @Test void groupLargerThanASegmentIsSplit() throws IOException {
         Wal wal = Wal.create(disk, seal, SEGMENT_BYTES);
         wal.saveHardState(VOTED);
