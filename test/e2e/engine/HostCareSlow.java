@@ -71,6 +71,20 @@ class HostCareSlow {
         awaitStates("late", "Running Failed");
     }
 
+    @Test void versionIsRejectedWhereItsVolumeHasAnotherDevice() throws IOException {
+        String mount = "src=memory,dst=/d,volume-opt=type=tmpfs,volume-opt=device=tmpfs";
+        engine.docker("volume", "create", "-o", "type=tmpfs", "-o", "device=tmpfs", "-o",
+                "o=size=1m", "memory").ok();
+        create("cache", IDLE, "--mount=" + mount);
+        String first = running("cache");
+        lab.docker("service", "update", "-d", "--mount-add=src=memory,dst=/d,volume-opt=o=bind,"
+                + "volume-opt=type=none,volume-opt=device=" + lab.dir(), "cache").ok();
+        Lab.await("the task is rejected", () -> lab.docker("service", "ps", "--no-trunc", "cache")
+                .ok().text().matches("(?s).*Rejected.*it exists on this node with another type.*"));
+        assertEquals(first, running("cache"));
+        lab.docker("service", "rm", "cache").ok();
+    }
+
     @Test void serviceWaitsForTheRemovedOneOnItsVolume() throws IOException {
         String mount = "--mount=src=rows,dst=/rows";
         create("old", "exec sleep 1d", "--mode=global", mount);

@@ -3,11 +3,14 @@ package swarm.io.engine.docker;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
+import swarm.core.model.Mount;
 import swarm.core.model.Volume;
+import swarm.core.model.VolumeDevice;
 import swarm.http.Timeouts;
 import swarm.json.Json;
 
@@ -21,6 +24,28 @@ final class DockerVolumes {
 
     static boolean isNamed(String volume) {
         return !ANONYMOUS.matcher(volume).matches();
+    }
+
+    /// Returns the failure of a container with a volume that exists on another device than its
+    /// mount names. The engine would ignore the mount's options, and use the volume as it is.
+    static Optional<EngineAnswer> refusal(DockerApi api, List<Mount> mounts) throws IOException {
+        for (Mount mount : mounts) {
+            Optional<VolumeDevice> wanted = VolumeDevice.wantedBy(mount);
+            if (wanted.isEmpty()) {
+                continue;
+            }
+            Optional<String> difference = VolumeHolder.volume(api, mount.source())
+                    .map(volume -> VolumeDevice.of(volume.textsByKey("Options")))
+                    .flatMap(wanted.get()::differenceFrom);
+            if (difference.isPresent()) {
+                return Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED,
+                        "cannot mount volume " + mount.source() + ": it exists on this node with "
+                        + "another " + difference.get() + " than the service names; give it a new "
+                        + "name in the service, or the options that `docker volume inspect "
+                        + mount.source() + "` shows there"));
+            }
+        }
+        return Optional.empty();
     }
 
     static EngineAnswer list(DockerApi api, Timeouts timeouts) throws IOException {
