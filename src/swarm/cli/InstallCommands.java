@@ -28,11 +28,12 @@ final class InstallCommands {
         }
     }
 
-    /// Prints a warning if the daemon's `/info` says that no unit starts it, or that it lacks a
-    /// program.
+    /// Prints a warning if the daemon's `/info` says that no unit starts it, that it lacks a
+    /// program, or that it advertises an address which the host does not have.
     static void warnOfHost(CommandContext context, Json.Obj info) {
         for (Problem problem : ReportedProblems.ofInfo(info)) {
-            if (problem.is(Problem.Kind.NOT_AT_BOOT) || problem.is(Problem.Kind.MISSING_PROGRAM)) {
+            if (problem.is(Problem.Kind.NOT_AT_BOOT) || problem.is(Problem.Kind.MISSING_PROGRAM)
+                    || problem.is(Problem.Kind.ADDRESS_FOREIGN)) {
                 context.environment.printError("Warning: " + problem.text() + "\n");
             }
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
+import e2e.Lab;
 import e2e.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,6 +52,37 @@ class JoinSlow {
             assertEquals("Pause", cluster.node(0).swarm("node", "ls", "--filter", "name=node2",
                     "--format", "{{.Availability}}").ok().text());
             refused(join(cluster, token, "10.77.0.1"), "This node is already part of a swarm");
+        }
+    }
+
+    @Test
+    void initWarnsOfAnAddressAtWhichNoNodeCanJoin() throws IOException {
+        try (Lab lab = Lab.ofProcesses().start()) {
+            String warnings = lab.swarm("init", "--advertise-addr", "192.0.2.1", "--listen-addr",
+                    "127.0.0.1:" + Lab.freePort()).ok().err();
+            assertTrue(warnings.contains("does not have the address 192.0.2.1"), warnings);
+        }
+    }
+
+    /// A socket of another owner stands for a daemon that was started without `sudo`.
+    @Test
+    void rootDoesNotJoinBesideAUsersNodeOfTheSameName() throws IOException {
+        try (Lab manager = Lab.ofProcesses().start("--hostname", "first").init();
+                Lab user = Lab.ofProcesses().start("--hostname", "second");
+                Lab root = Lab.ofProcesses().start("--hostname", "second")) {
+            String[] join = {"join", "--token", manager.swarm("join-token", "-q", "worker").ok()
+                    .text(), manager.swarm("node", "inspect", "--format", "{{.ManagerStatus.Addr}}",
+                    "self").ok().text()};
+            Path socket = user.dir().resolve("s.sock");
+            Path usual = Files.createLink(user.dir().resolve("swarm.sock"), socket);
+            Files.setAttribute(socket, "unix:uid", 65_534);
+            user.swarm(join).ok();
+            refused(root.swarm(join), " -H unix://" + usual + " leave` first");
+            user.swarm("leave").ok();
+            root.swarm(join).ok();
+
+            Files.setAttribute(socket, "unix:uid", 0);
+            user.swarm(join).ok();
         }
     }
 

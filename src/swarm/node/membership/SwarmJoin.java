@@ -42,6 +42,7 @@ public record SwarmJoin(NodeContext host, Route.Join wanted) {
     public Admitted admit() throws IOException {
         JoinClient client = JoinClient.of(wanted.joinToken(), host.random());
         checkAddresses();
+        OtherDaemons.refuseSecondNode(host.hostname());
         Answer answer = ask(client);
         LeaderRpc.FromLeader<RpcReply> leader = answer.leader();
         if (!(leader.reply() instanceof RpcReply.Joined joined)) {
