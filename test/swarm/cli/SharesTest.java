@@ -28,7 +28,11 @@ final class SharesTest {
     private final VolumeSite site = new VolumeSite();
 
     private static Map<String, Entry> nas(State state, String export) {
-        return Map.of("/mnt/nas", new Entry(state, export));
+        return Map.of("/mnt/nas", new Entry(state, export, ""));
+    }
+
+    private static Map<String, Entry> server(String address) {
+        return Map.of("/mnt/nas", new Entry(State.MOUNTED, "/files", address));
     }
 
     private void assertAfterDrainOf(String host, String expected) {
@@ -70,11 +74,72 @@ final class SharesTest {
 
     @Test void waitForAShareThatIsGoneForGoodNamesTheWayOut() {
         site.mount("a", NAS);
-        site.mount("a", Map.of());
         site.create("app", PATH);
+        site.mount("a", Map.of());
+        crash();
         assertTrue(site.problems().getFirst().contains("file system of /mnt/nas/app"));
         site.follow("If the files are local");
         assertEquals("a", site.hosts("app"));
+    }
+
+    @Test void shareThatNoSlotUsesIsForgotten() {
+        site.mount("a", NAS);
+        site.create("old", PATH);
+        site.type("service rm old");
+        site.mount("a", Map.of());
+        site.create("app", PATH);
+        assertEquals("a", site.hosts("app"));
+    }
+
+    @Test void shareIsForgottenIfTheSamePathIsLocalAtAnotherHome() {
+        site.createOn("b", "app", PATH);
+        site.mount("a", NAS);
+        site.mount("a", Map.of());
+        site.create("other", "--constraint node.hostname==a " + PATH.replace("app", "other"));
+        assertEquals("a", site.hosts("other"));
+    }
+
+    @Test void serviceWithoutTasksKeepsItsShareThroughFurtherReports() {
+        site.mount("a", NAS);
+        site.create("app", PATH);
+        site.type("service scale -d app=0");
+        site.mount("a", Map.of());
+        site.mount("a", Map.of());
+        site.type("service scale -d app=1");
+        assertEquals("", site.hosts("app"));
+    }
+
+    @Test void diskBelowAMissingShareStaysLocal() {
+        site.mount("a", Map.of("/mnt", new Entry(State.MOUNTED), "/mnt/disk",
+                new Entry(State.LOCAL)));
+        site.create("app", PATH);
+        site.createOn("a", "db", "--mount type=bind,src=/mnt/disk,dst=/d");
+        site.mount("a", Map.of());
+        site.mount("a", Map.of());
+        crash();
+        assertEquals("", site.hosts("app"));
+        assertEquals("a", site.hosts("db"));
+    }
+
+    @Test void sameExportOfAnotherServerIsNotTheShare() {
+        site.mount("a", server("10.0.0.8"));
+        site.mount("b", server("10.0.0.9"));
+        site.mount("c", server("10.0.0.8"));
+        site.create("app", PATH);
+        assertAfterDrainOf("a", "c");
+        assertAfterDrainOf("c", "");
+        site.follow("If the nodes reach");
+        assertEquals("b", site.hosts("app"));
+    }
+
+    /// Version 0.14 reports no server.
+    @Test void unknownServerMayBeAny() {
+        site.mount("a", server("10.0.0.8"));
+        site.mount("b", NAS);
+        site.mount("c", server("10.0.0.8"));
+        site.create("app", PATH);
+        assertAfterDrainOf("a", "b");
+        assertAfterDrainOf("b", "c");
     }
 
     @Test void onlyHostWithTheShareIsNamedBeforeItIsDrained() {
@@ -88,8 +153,8 @@ final class SharesTest {
     @Test void otherExportAtTheSamePathIsNotTheShare() {
         site.mount("a", nas(State.MOUNTED, "/hosts/a"));
         site.mount("b", nas(State.MOUNTED, "/hosts/b"));
-        site.mount("c", Map.of("/mnt", new Entry(State.MOUNTED, "/hosts"),
-                "/mnt/nas/app", new Entry(State.MOUNTED, "hosts/a/app/")));
+        site.mount("c", Map.of("/mnt", new Entry(State.MOUNTED, "/hosts", ""),
+                "/mnt/nas/app", new Entry(State.MOUNTED, "hosts/a/app/", "")));
         site.create("app", PATH);
         assertAfterDrainOf("a", "c");
     }

@@ -19,6 +19,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Task;
 import swarm.core.model.Volume;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.slots.Shares;
 import swarm.core.store.Change;
 import swarm.json.Json;
 
@@ -69,7 +70,8 @@ final class VolumeSite {
         Node.Description last = node.description();
         Node.Engine engine = last.engine().withMounts(new MountTable(new TreeMap<>(entries)));
         leader.write(new Change.Update(node.withDescription(new Node.Description(last.hostname(),
-                last.platform(), last.resources(), engine, last.tlsInfo()).orLastKnown(last))));
+                last.platform(), last.resources(), engine, last.tlsInfo())
+                .orLastKnown(last, Shares.neededOn(node, leader.view)))));
     }
 
     /// The same while only one host takes new tasks.

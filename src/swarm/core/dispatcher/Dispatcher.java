@@ -439,7 +439,7 @@ public final class Dispatcher implements ControlLoop {
             NodeSession session = entry.getValue();
             if (session.pending() && changes.size() < BATCH_CHANGES) {
                 Optional<Node> stored = latestView.node(entry.getKey());
-                stored.flatMap(session::takeNode)
+                stored.flatMap(node -> session.takeNode(node, latestView))
                         .ifPresent(node -> changes.add(new Change.Update(numbers.assign(node))));
                 List<Change> moves = stored.map(node ->
                         session.laterMoves(node, latestView, moment.wallClock())).orElse(List.of());

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import swarm.core.model.Cluster;
 import swarm.core.model.Dependency;
 import swarm.core.model.FileReference;
@@ -20,6 +21,7 @@ import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.DependencyUse;
 import swarm.core.routes.RoutePublisher;
 import swarm.core.routes.SessionRoutes;
+import swarm.core.slots.Shares;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 import swarm.core.volumes.LaterMoves;
@@ -190,9 +192,10 @@ final class NodeSession {
 
     /// Returns the node record with this session's data, if that changes it. Called once per
     /// change.
-    Optional<Node> takeNode(Node stored) {
+    Optional<Node> takeNode(Node stored, View view) {
         untold = false;
-        Node wanted = stored.withDescription(descriptionFor(stored))
+        Node.Description next = descriptionFor(stored, Shares.neededOn(stored, view));
+        Node wanted = stored.withDescription(next)
                 .withStatus(new Node.Status(state(),
                         NodeProblems.message(description, suppressed), addr));
         return wanted.equals(stored) ? Optional.empty() : Optional.of(wanted);
@@ -206,8 +209,9 @@ final class NodeSession {
 
     /// Every session begins by catching up. That is not stored for a node that has stayed up, so a
     /// new leader or a restart of the daemon withdraws no task.
-    private Node.Description descriptionFor(Node stored) {
-        return RestoreMarks.keepMark(stored, description.orLastKnown(stored.description()))
+    private Node.Description descriptionFor(Node stored, Predicate<String> neededShares) {
+        return RestoreMarks
+                .keepMark(stored, description.orLastKnown(stored.description(), neededShares))
                 .withCatchingUp(description.catchingUp() && !stored.hasReportedTasks());
     }
 
@@ -300,9 +304,10 @@ final class NodeSession {
         return task.nodeId().isPresent() && !task.state().before(TaskState.ASSIGNED);
     }
 
+    /// Any stored share matches, because services may have changed since the record was written.
     private boolean matches(Node stored) {
         return stored.status().state() == state() && stored.status().addr().equals(addr)
-                && stored.description().equals(descriptionFor(stored));
+                && stored.description().equals(descriptionFor(stored, _ -> true));
     }
 
     private boolean stored(AgentMessage.UpdateTaskStatus updateTaskStatus, View committed) {

@@ -3,12 +3,14 @@ package swarm.core.model;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import swarm.json.Since;
 
 /// The network file systems of a node's machine, by their mount points. A path on one is on a
 /// *share*. The table also has the local file systems that cover a part of a share.
 ///
-/// A node reports what its kernel has now. The leader keeps what it has known before, so that the
-/// empty directory of a failed mount is not taken for a local one.
+/// A node reports what its kernel has now. The leader keeps a lost share that a service needs, so
+/// that the empty directory of a failed mount is not taken for a local one.
 public record MountTable(SortedMap<String, Entry> entries) {
     public static final MountTable EMPTY = new MountTable(new TreeMap<>());
     /// The most entries of a table. A path on a further share counts as local, and its task stays.
@@ -23,14 +25,25 @@ public record MountTable(SortedMap<String, Entry> entries) {
         LOCAL
     }
 
-    /// `export` is the share's directory on its server; empty if it is unknown. The server's name
-    /// is left out, because the nodes of a cluster file system often name different ones.
-    public record Entry(State state, String export) {
+    /// `export` is the share's directory on its `server`. Each is empty if it is unknown. A cluster
+    /// file system has no server, because its nodes often name different ones.
+    public record Entry(State state, String export, @Since(14) String server) {
+        /// An entry of which nothing else is known.
+        public Entry(State state) {
+            this(state, "", "");
+        }
+
         /// Returns whether a task finds the files of `other` here.
         public boolean provides(Entry other) {
-            boolean mayBeSame =
-                    export.isEmpty() || other.export.isEmpty() || export.equals(other.export);
-            return isUsable() && mayBeSame;
+            return isUsable() && mayBeSame(export, other.export) && mayBeSame(server, other.server);
+        }
+
+        private static boolean mayBeSame(String one, String other) {
+            return one.isEmpty() || other.isEmpty() || one.equals(other);
+        }
+
+        private Entry withState(State next) {
+            return new Entry(next, export, server);
         }
 
         private boolean isUsable() {
@@ -50,7 +63,8 @@ public record MountTable(SortedMap<String, Entry> entries) {
 
     private static Entry below(Entry entry, String point, String path) {
         return entry.export.isEmpty() ? entry : new Entry(entry.state,
-                withoutSpareSlashes("/" + entry.export + path.substring(point.length())));
+                withoutSpareSlashes("/" + entry.export + path.substring(point.length())),
+                entry.server);
     }
 
     private static String withoutSpareSlashes(String path) {
@@ -59,7 +73,8 @@ public record MountTable(SortedMap<String, Entry> entries) {
 
     /// Returns the longest mount point that is the path, or one of its parents.
     public Optional<String> mountPointOf(String path) {
-        for (String up = path; up.startsWith("/"); up = up.substring(0, up.lastIndexOf('/'))) {
+        String plain = withoutSpareSlashes(path);
+        for (String up = plain; up.startsWith("/"); up = up.substring(0, up.lastIndexOf('/'))) {
             if (entries.containsKey(up)) {
                 return Optional.of(up);
             }
@@ -68,8 +83,9 @@ public record MountTable(SortedMap<String, Entry> entries) {
     }
 
     /// Returns this report with what the `last` table knows beyond it. An idle automount stays what
-    /// it was while it was mounted. Any other share that is not reported is missing.
-    MountTable after(MountTable last) {
+    /// it was while it was mounted. Any other share that is not reported is missing if its mount
+    /// point `isNeeded`, and is dropped otherwise. A disk below a missing share stays local.
+    MountTable after(MountTable last, Predicate<String> isNeeded) {
         TreeMap<String, Entry> all = new TreeMap<>(entries);
         last.entries.forEach((point, known) -> {
             if (!all.containsKey(point) && all.size() >= ENTRIES_MAX) {
@@ -78,10 +94,13 @@ public record MountTable(SortedMap<String, Entry> entries) {
             boolean isIdle = mountPointOf(point).map(entries::get)
                     .filter(now -> now.state == State.AUTOMOUNT).isPresent();
             if (isIdle) {
-                all.put(point, known.state == State.MISSING
-                        ? new Entry(State.AUTOMOUNT, known.export) : known);
-            } else if (known.state != State.LOCAL) {
-                all.putIfAbsent(point, new Entry(State.MISSING, known.export));
+                all.put(point,
+                        known.state == State.MISSING ? known.withState(State.AUTOMOUNT) : known);
+            } else if (known.state == State.LOCAL) {
+                new MountTable(all).shareOf(point).filter(above -> above.state == State.MISSING)
+                        .ifPresent(_ -> all.put(point, known));
+            } else if (!all.containsKey(point) && isNeeded.test(point)) {
+                all.put(point, known.withState(State.MISSING));
             }
         });
         return new MountTable(all);

@@ -85,16 +85,19 @@ public final class UnmetDemands {
                         "Change these constraints, or a node."));
     }
 
-    /// The swarm remembers a share that was unmounted, also if that was for good.
+    /// The swarm remembers a share that a service needs, also if it was unmounted for good.
     private Optional<Problem> missingShare(Task task, List<Node> nodes) {
         List<String> sources = new Shares(task, view).missingOn(nodes.stream());
         if (sources.isEmpty()) {
             return Optional.empty();
         }
-        String label = "--label-add " + Storage.LABEL + "=" + Storage.PINNED;
+        String label = "--label-add " + Storage.LABEL + "=";
         return Optional.of(problem("none that is available has mounted the network file system of "
                 + String.join(" and ", sources), "Mount it, or make a node that has it available. "
-                + "If the files are local now, run " + update(task.serviceName(), label)));
+                + "If the files are local now, run "
+                + update(task.serviceName(), label + Storage.PINNED)
+                + " If the nodes reach one server at different addresses, run "
+                + update(task.serviceName(), label + Storage.SHARED.word())));
     }
 
     private Optional<Problem> shortage(Task task, List<Node> nodes) {

@@ -35,4 +35,16 @@ final class NetworkMountsTest {
         assertEquals(expected, NetworkMounts.parse(TABLE, "/var/lib/docker").shareOf(path)
                 .map(share -> (share.state() + " " + share.export()).strip()).orElse("local"));
     }
+
+    @ParameterizedTest @CsvSource(delimiter = '|', value = {
+            "nfs4 nas:/files rw,clientaddr=10.0.0.2,addr=10.0.0.9 | 10.0.0.9",
+            "nfs nas:/files rw,mountaddr=10.0.0.1,addr=fd00::9    | fd00::9",
+            "cifs //nas/files rw,addr=10.0.0.9,soft               | 10.0.0.9",
+            "fuse.rclone drive:files rw                           | drive:",
+            "fuse.rclone :s3:files rw                             | :s3:",
+            "fuse.glusterfs node1:files rw                        | ''"})
+    void serverIsTheAddressOrTheRemote(String mount, String server) {
+        assertEquals(server, NetworkMounts.parse("30 20 0:30 / /mnt rw - " + mount, "")
+                .shareOf("/mnt/app").orElseThrow().server());
+    }
 }
