@@ -38,6 +38,10 @@ record RunPlace(Optional<String> node, long slot) {
         }
         Optional<String> node = usable.stream().findFirst().map(task -> task.str("NodeID"))
                 .or(() -> home).or(() -> Optional.of(named).filter(nodes::containsKey));
+        boolean writesPath = spec.mounts().stream().anyMatch(its -> its.writtenPath().isPresent());
+        if (writesPath && !service.isGlobal() && node.filter(nodes::containsKey).isPresent()) {
+            requireShares(context, service, slot, nodes.get(node.get()));
+        }
         boolean hasChosen = named.isEmpty() && Storage.ofMounts(spec) == Storage.LOCAL
                 && tasks.all().stream().map(ServiceTasks::slot).distinct().count() > 1;
         if (hasChosen && node.isPresent()) {
@@ -55,6 +59,17 @@ record RunPlace(Optional<String> node, long slot) {
     private static boolean canRun(TreeMap<String, Node> nodes, String id, TaskSpec spec) {
         return Optional.ofNullable(nodes.get(id)).filter(Node::schedulable).filter(spec::allows)
                 .isPresent();
+    }
+
+    /// The scheduler does not check the shares of a job that is given its node.
+    private static void requireShares(CommandContext context, Service service, long slot, Node node)
+            throws CommandException {
+        List<String> missing = context.get("/services/" + service.key() + "/missing-shares?slot="
+                + slot + "&node=" + node.key()).texts("Sources");
+        if (!missing.isEmpty()) {
+            throw CommandException.of("the network file system of " + String.join(" and ", missing)
+                    + " is not mounted on " + node.description().hostname() + "; mount it there");
+        }
     }
 
     /// What a command wrote during a move would stay in the old copy.

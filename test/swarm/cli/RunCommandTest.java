@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import swarm.cli.command.CommandException;
 import swarm.cli.command.Environment;
+import swarm.core.model.MountTable;
 import swarm.core.model.Node;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
@@ -141,6 +142,19 @@ class RunCommandTest {
         run(125, "db dump");
         assertEquals("", host);
         assertTrue(world.err.toString().contains("is on b"), world.err::toString);
+    }
+
+    @Test void commandDoesNotRunOnTheEmptyDirectoryOfAFailedMount() {
+        site.mount("b", Map.of("/srv", new MountTable.Entry(MountTable.State.MOUNTED)));
+        site.create("db", "--mount type=bind,src=/srv,dst=/rows");
+        run(0, "db dump");
+        site.mount("b", Map.of());
+        run(125, "db dump");
+        site.type("service scale -d db=0");
+        run(125, "db dump");
+        assertTrue(world.err.toString().contains("/srv is not mounted on b"), world.err::toString);
+        site.type("service update -d --label-add swarm.data=pinned db");
+        run(0, "db dump");
     }
 
     @Test void slotGivesItsNodeAndItsNumberToTheTemplates() {

@@ -156,6 +156,7 @@ public final class ApiRouter {
             case "GET services/*" -> ServiceApi.inspect(id, request);
             case "POST services/*/update" -> ServiceWrites.update(id, request);
             case "GET services/*/move" -> SlotApi.progress(id, request);
+            case "GET services/*/missing-shares" -> SharesApi.missing(id, request);
             case "POST services/*/move" -> SlotApi.move(id, request);
             case "DELETE services/*" -> ServiceWrites.remove(id);
             case "GET services/*/logs" -> TaskApi.logs(false, id, request);
