@@ -208,14 +208,6 @@ final class SharesTest {
     }
 
     /// Version 0.13 has started such tasks, and their data is in the local volume.
-    @Test void versionThatHasRunOnALocalVolumeRestartsThere() {
-        site.create("app", "--constraint node.hostname==c --mount " + NFS);
-        site.createVolume("c", "rows", Map.of());
-        site.pass(2);
-        crash();
-        assertEquals("c", site.hosts("app"));
-    }
-
     @Test void volumeThatTheUserHasRemovedIsMadeAgain() {
         site.createOn("c", "app", "--mount src=rows,dst=/d");
         site.type("service scale -d app=0");

@@ -5,7 +5,6 @@ import java.util.TreeMap;
 import swarm.core.model.Mount;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
-import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TemplateExpansion;
 import swarm.core.model.Volume;
@@ -18,7 +17,7 @@ public final class VolumeDrivers {
     private VolumeDrivers() { }
 
     /// Returns why a task may not start on a node: it asks for a share, and would write to a local
-    /// volume of that name. A version that has run there already has its data in that volume.
+    /// volume of that name. The node itself refuses any other device.
     public static Optional<Problem> rejection(Task task, Node node, View view) {
         if (task.spec().mounts().stream().allMatch(mount -> mount.volumeOptions().isEmpty())) {
             return Optional.empty();
@@ -26,7 +25,7 @@ public final class VolumeDrivers {
         for (Mount mount : TemplateExpansion.mounts(task, node)) {
             boolean isPlain = new Copy(mount.source(), node, view).driver()
                     .filter(Volume.Driver::isPlain).isPresent();
-            if (isPlain && asksForShare(mount, node) && !hasRunOn(node, task, view)) {
+            if (isPlain && asksForShare(mount, node)) {
                 return Optional.of(problem(mount, node, "is local, and the service asks for "
                         + "a share"));
             }
@@ -37,12 +36,6 @@ public final class VolumeDrivers {
     private static boolean asksForShare(Mount mount, Node node) {
         return mount.isNamedSharedVolume() || mount.writtenPath()
                 .flatMap(node.description().engine().mounts()::shareOf).isPresent();
-    }
-
-    private static boolean hasRunOn(Node node, Task task, View view) {
-        return view.tasksIn(Slot.of(task)).stream()
-                .filter(other -> other.isOn(node) && !other.couldNotStart())
-                .anyMatch(other -> other.spec().container().equals(task.spec().container()));
     }
 
     /// Returns how the node's volume differs from a mount of a task; empty if it does not.
