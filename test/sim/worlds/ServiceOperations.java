@@ -267,7 +267,7 @@ final class ServiceOperations {
 
     private void excludeHost(Workload service) {
         SimHost host = world.any(world.runsOf(service)).host();
-        boolean pinned = !service.leavesAtOnce();
+        boolean pinned = service.pinned();
         oracle.slotsOf(service).forEach(slot -> slot.excluded = Optional.of(host));
         oracle.allow(host, slot -> slot.disturbed |= slot.service == service);
         update(service, constrained(service, "node.id!=" + host.node.text()),

@@ -232,7 +232,8 @@ class WaitsTest {
         start(VOLUME + " --label swarm.data=pinned");
         swarm.join("b");
         run("node rm -f a");
-        assertFalse(assertShows("status", "service move web.1").contains("Make a available"));
+        assertFalse(assertShows("status", "service move --no-copy web.1")
+                .contains("Make a available"));
     }
 
     @Test void pausedUpdateShowsTheErrorOfItsDroppedTask() {

@@ -29,11 +29,17 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
         boolean available = home.schedulableAsHome() && home.reports();
         HomeWait cause = available ? HomeWait.UNSUITABLE : HomeWait.UNAVAILABLE;
         HomeWait before = slot.roles().home().waited();
+        Optional<DataWait> whileExcluded = Storage.waitAtDrain(slot.service().spec())
+                .filter(_ -> !slot.service().spec().taskTemplate().allows(home));
+        if (whileExcluded.isPresent()) {
+            boolean isOver = before != HomeWait.NOT_OVER
+                    || timers.passed("excluded " + home.id(), whileExcluded.get().ms());
+            return isOver ? HomeWait.UNAVAILABLE : HomeWait.NOT_OVER;
+        }
         if (!home.down() && (runsAtHome() || available && failsElsewhereToo())) {
             return HomeWait.NOT_OVER;
         }
-        boolean asksExcludedHome = Storage.waitAtDrain(slot.service().spec()).isPresent();
-        if (available && !asksExcludedHome && !slot.ownTask().spec().allows(home)) {
+        if (available && !slot.ownTask().spec().allows(home)) {
             // The slot does not ask an excluded home, and must do so once that is allowed again.
             return HomeWait.NOT_OVER;
         }

@@ -93,11 +93,13 @@ final class DataWaitTest {
         }
     }
 
-    @Test void timeOfTheLabelDoesNotEndWithAConstraint() {
+    @Test void timeOfTheLabelCountsAtAConstraint() {
         DataFixture db = new DataFixture("", label("10m"));
         db.leader.update(DB, spec(1, "i", DataFixture.NOT_HOME, label("10m")));
         db.run(590_000);
         assertEquals(List.of(db.first.id()), db.running().stream().map(Task::id).toList());
+        db.run(20_000);
+        db.assertRunsOn(db.spare);
     }
 
     @Test void labelThatIsSetDuringTheWaitEndsIt() {
