@@ -179,7 +179,8 @@ class RealClientSlow {
             client.swarm.writes.clear();
             CommandResult refused = client.shell(script.formatted("127.0.0.1:8081:80"));
             expect(script, 1, refused.status());
-            expect(refused.err(), true, refused.err().contains("swarm.publish-addr=loopback"));
+            expect(refused.err(), true, refused.err()
+                    .contains(client.release < 23 ? "If all ports" : "publish-addr=loopback"));
             expect(script, List.of(), client.swarm.writes);
             client.shell(script.formatted("0.0.0.0:8081:80")).ok();
             client.swarm.call("DELETE /services/s_web", "");

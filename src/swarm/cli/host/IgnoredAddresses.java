@@ -50,8 +50,13 @@ final class IgnoredAddresses {
                 otherPorts = port(other).matcher(otherPorts).replaceAll("");
             }
         }
-        if (services.isEmpty() || ANY_PORT.matcher(otherPorts).find()) {
-            return "remove that port, or only its address if all may reach it";
+        String withoutLabel = "remove that port, or only its address if all may reach it";
+        if (services.isEmpty()) {
+            return withoutLabel + ". If all ports of the service have that address, see the label "
+                    + HostSettings.PUBLISH_ADDR + " in `man swarm-net`";
+        }
+        if (ANY_PORT.matcher(otherPorts).find()) {
+            return withoutLabel;
         }
         return "remove it, and give the service the label " + HostSettings.PUBLISH_ADDR + "="
                 + value + " under deploy.labels";

@@ -70,7 +70,7 @@ class IgnoredAddressesTest {
         assertTrue(refusal(two + other.formatted("10.1.0.1")).endsWith(NO_LABEL));
         assertTrue(refusal(two + other.formatted("127.0.0.1")).contains("=loopback"));
         // An old client does not show the services.
-        assertTrue(refusal(other.formatted("127.0.0.1")).endsWith(NO_LABEL));
+        assertTrue(refusal(other.formatted("127.0.0.1")).contains(NO_LABEL + ". If all ports"));
     }
 
     @Test void stackIsAwaitedInEveryFormOfTheOption() {
