@@ -11,7 +11,7 @@ import sim.oracles.Violation;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.TaskId;
-import swarm.core.model.VolumeCopy;
+import swarm.core.model.FetchOrder;
 import swarm.core.volumes.CopyGrant;
 
 /// The engines' part of a move. A volume takes several calls, each of which needs the leader's
@@ -35,13 +35,13 @@ final class SimCopies {
     }
 
     EngineAnswer fetch(SimHost host, EngineCall.FetchVolumes call) {
-        for (VolumeCopy.Item item : call.copy().volumes()) {
+        for (FetchOrder.Item item : call.copy().volumes()) {
             boolean isOld = item.stale() || host.engine.volumes().isUnused(item.to());
             if (isOld && hasFiles(host, item) && !streams.containsKey(call.task() + item.to())) {
-                return failed(VolumeCopy.oldCopy(List.of(item.to())));
+                return failed(FetchOrder.oldCopy(List.of(item.to())));
             }
         }
-        for (VolumeCopy.Item item : call.copy().volumes()) {
+        for (FetchOrder.Item item : call.copy().volumes()) {
             Stream stream = streams.get(call.task() + item.to());
             if (!hasFiles(host, item) && (stream == null || stream.calls < CALLS)) {
                 return advance(host, call.task(), item);
@@ -50,11 +50,11 @@ final class SimCopies {
         return new EngineAnswer.Done();
     }
 
-    private boolean hasFiles(SimHost host, VolumeCopy.Item item) {
+    private boolean hasFiles(SimHost host, FetchOrder.Item item) {
         return oracle.newestRow(host, item.to()).isPresent();
     }
 
-    private EngineAnswer advance(SimHost host, TaskId task, VolumeCopy.Item item) {
+    private EngineAnswer advance(SimHost host, TaskId task, FetchOrder.Item item) {
         String key = task + item.to();
         Optional<CopyGrant> grant = cluster.leader().map(SimManager::view)
                 .map(view -> CopyGrant.of(view, host.node, task, item.to()));

@@ -17,7 +17,7 @@ import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
-import swarm.core.model.VolumeCopy;
+import swarm.core.model.FetchOrder;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.core.volumes.CopyGrant;
@@ -259,7 +259,7 @@ class MoveDataTest {
 
     @Test void refusalOfAMoveIsNotShownAfterTheNextOne() {
         report(begin(), TaskStatus.of(leader.wallClock(), TaskState.REJECTED, "")
-                .withErr(VolumeCopy.oldCopy(List.of("rows"))));
+                .withErr(FetchOrder.oldCopy(List.of("rows"))));
         site.swarm.agents = leader::runAgents;
         site.pass(2);
         site.type("service move db.1 b");
@@ -290,7 +290,7 @@ class MoveDataTest {
         assertTrue(site.type("service move db.1 b").startsWith(
                 "WARNING: path /srv is not copied. The task uses the files that b has there.\n"));
         assertEquals(List.of("path /srv"), fetching().copy().orElseThrow().places().stream()
-                .map(VolumeCopy::describe).toList());
+                .map(FetchOrder::describe).toList());
     }
 
     @Test void slotFollowsANewConstraintWithItsData() {

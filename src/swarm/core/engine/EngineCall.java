@@ -10,7 +10,7 @@ import swarm.core.model.PortConfig;
 import swarm.core.model.ResourceRequirements;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskSpec;
-import swarm.core.model.VolumeCopy;
+import swarm.core.model.FetchOrder;
 
 /// The calls to an engine. Containers are named after their task, so if the result of a call is
 /// lost, inspecting the name shows whether it succeeded.
@@ -54,7 +54,7 @@ public sealed interface EngineCall {
     /// Makes sure that the node has the data for the task of a move, whose image is present.
     /// Returns `Done` once all of it is on the disk. Returns `InProgress` only after its checks,
     /// because the old task is stopped then. A failure leaves no part of a copy for a task to find.
-    record FetchVolumes(TaskId task, VolumeCopy copy) implements EngineCall { }
+    record FetchVolumes(TaskId task, FetchOrder copy) implements EngineCall { }
 
     /// Creates a container without starting it. Returns `Created`, or fails with
     /// CONFLICT if the name is in use.

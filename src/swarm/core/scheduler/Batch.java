@@ -12,7 +12,7 @@ import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
-import swarm.core.volumes.Copy;
+import swarm.core.volumes.NodeVolume;
 
 /// One decision of the scheduler: its input, its changes, and the work done so far.
 final class Batch {
@@ -55,7 +55,7 @@ final class Batch {
     void claimVolumes(Task task, Node node) {
         for (VolumeUse use : VolumeUse.of(task)) {
             volumes.add(use.name());
-            new Copy(use.name(), node, view).markFor(task, use).ifPresent(changes::add);
+            new NodeVolume(use.name(), node, view).markFor(task, use).ifPresent(changes::add);
         }
     }
 

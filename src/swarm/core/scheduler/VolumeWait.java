@@ -17,7 +17,7 @@ import swarm.core.model.VolumeUse;
 import swarm.core.slots.SlotState;
 import swarm.core.slots.SlotStorage;
 import swarm.core.store.View;
-import swarm.core.volumes.Copy;
+import swarm.core.volumes.NodeVolume;
 import swarm.core.volumes.VolumeChoice;
 
 /// Describes why a pinned task waits for its volumes.
@@ -76,7 +76,7 @@ record VolumeWait(VolumeChoice choice, View view) {
                     "Stop that one, or share the node with ", fitting);
         }
         return question(places, "Choose with ", fitting.isEmpty() ? choice.offers().stream()
-                .flatMap(List::stream).map(Copy::node).toList() : fitting);
+                .flatMap(List::stream).map(NodeVolume::node).toList() : fitting);
     }
 
     /// Each node that could take the task has a writer of the same program.
@@ -119,7 +119,7 @@ record VolumeWait(VolumeChoice choice, View view) {
         return SlotStorage.of(choice.task(), choice.service(), view) == Storage.LOCAL;
     }
 
-    private static String describe(List<Copy> offer) {
+    private static String describe(List<NodeVolume> offer) {
         String hosts = offer.stream().map(copy -> host(copy.node())).sorted().limit(HOSTS_MAX)
                 .collect(Collectors.joining(", "));
         return "volume " + offer.getFirst().name() + " is on " + hosts

@@ -11,7 +11,7 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.Volume;
-import swarm.core.model.VolumeCopy;
+import swarm.core.model.FetchOrder;
 import swarm.core.planner.Action;
 import swarm.core.slots.SlotFacts;
 import swarm.core.slots.SlotRelocation;
@@ -35,7 +35,7 @@ public sealed interface CopyGrant {
                 view.task(id).filter(found -> found.nodeId().equals(Optional.of(asker)));
         Optional<SlotState> slot = task.flatMap(found -> view.service(found.serviceId())
                 .map(service -> SlotState.of(service, Slot.of(found), view)));
-        Optional<VolumeCopy.Item> item = slot.flatMap(found -> new SlotRelocation(found).task())
+        Optional<FetchOrder.Item> item = slot.flatMap(found -> new SlotRelocation(found).task())
                 .filter(fetching -> fetching.id().equals(id)).flatMap(Task::copy).stream()
                 .flatMap(copy -> copy.volumes().stream()).filter(each -> each.to().equals(volume))
                 .findFirst();
@@ -55,7 +55,7 @@ public sealed interface CopyGrant {
     }
 
     /// Returns who else has a volume that is to be copied, with the steps that free it.
-    static Optional<String> obstacle(SlotState slot, VolumeCopy.Item item, Node target) {
+    static Optional<String> obstacle(SlotState slot, FetchOrder.Item item, Node target) {
         View view = slot.view();
         NodeId home = slot.record().node();
         String where = "volume " + item.from() + " on " + slot.record().hostname();

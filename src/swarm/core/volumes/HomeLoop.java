@@ -90,7 +90,7 @@ public final class HomeLoop implements ControlLoop {
     private static List<Change> mark(Event.Moved move, View view) {
         List<Change> changes = new ArrayList<>();
         for (NodeId id : Stream.concat(Stream.of(move.from), move.to.stream()).toList()) {
-            view.node(id).map(node -> new Copy(move.volume, node, view))
+            view.node(id).map(node -> new NodeVolume(move.volume, node, view))
                     .flatMap(copy -> copy.mark(id.equals(move.from))).ifPresent(changes::add);
         }
         return changes;

@@ -37,7 +37,7 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         changes.add(new Change.Create(node));
         changes.add(retire(former, self));
         volumes.forEach((name, driver) -> {
-            Copy old = new Copy(name, former, backup);
+            NodeVolume old = new NodeVolume(name, former, backup);
             old.stored().map(Change.Delete::of).ifPresent(changes::add);
             Volume known = old.stored().orElse(Volume.expected(former.id(), name));
             changes.add(new Change.Create(known.on(node.id()).withDriver(driver)));

@@ -23,7 +23,7 @@ public final class VolumeDrivers {
             return Optional.empty();
         }
         for (Mount mount : TemplateExpansion.mounts(task, node)) {
-            boolean isPlain = new Copy(mount.source(), node, view).driver()
+            boolean isPlain = new NodeVolume(mount.source(), node, view).driver()
                     .filter(Volume.Driver::isPlain).isPresent();
             if (isPlain && asksForShare(mount, node)) {
                 return Optional.of(problem(mount, node, "is local, and the service asks for "
@@ -41,7 +41,7 @@ public final class VolumeDrivers {
     /// Returns how the node's volume differs from a mount of a task; empty if it does not.
     static Optional<Problem> difference(Task task, Mount mount, Node node, View view) {
         Optional<Volume.Driver> wanted = wantedDriver(mount);
-        Optional<Volume.Driver> actual = new Copy(mount.source(), node, view).driver()
+        Optional<Volume.Driver> actual = new NodeVolume(mount.source(), node, view).driver()
                 .map(driver -> driver.withBusy(false));
         if (wanted.isEmpty() || actual.isEmpty() || wanted.equals(actual)) {
             return Optional.empty();

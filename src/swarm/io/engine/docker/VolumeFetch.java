@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.Mount;
-import swarm.core.model.VolumeCopy;
+import swarm.core.model.FetchOrder;
 import swarm.json.Json;
 import swarm.runtime.Deadline;
 import swarm.runtime.Subprocess;
@@ -18,7 +18,7 @@ import swarm.runtime.Time;
 /// Gets the data for one task of a move, on a thread of its own. It first looks at what this node
 /// has, and fails before the old task is stopped if that does not fit. A volume with files is used
 /// only if the data has moved there. The others are fetched, and are whole only together, see
-/// [CopiedVolumes].
+/// [FetchedVolumes].
 final class VolumeFetch {
     /// The interval of the reports, each of which is a write to the log.
     private static final long REPORT_MS = 2_000;
@@ -32,7 +32,7 @@ final class VolumeFetch {
     private final EngineCall.FetchVolumes call;
     private final String task;
     private final DockerApi api;
-    private final CopiedVolumes copies;
+    private final FetchedVolumes copies;
     private final VolumeFetches.Leader leader;
     private final CompletableFuture<EngineAnswer> answer = new CompletableFuture<>();
     /// Completed once the checks have passed and the leader has accepted the request.
@@ -44,7 +44,7 @@ final class VolumeFetch {
     /// The bytes of the present volume so far. Used by the thread.
     private long bytes;
 
-    VolumeFetch(EngineCall.FetchVolumes call, DockerApi api, CopiedVolumes copies,
+    VolumeFetch(EngineCall.FetchVolumes call, DockerApi api, FetchedVolumes copies,
             VolumeFetches.Leader leader) {
         this.call = call;
         this.task = call.task().text();
@@ -110,9 +110,9 @@ final class VolumeFetch {
         for (Mount place : call.copy().places()) {
             requireFiles(place);
         }
-        List<VolumeCopy.Item> lacking = new ArrayList<>();
+        List<FetchOrder.Item> lacking = new ArrayList<>();
         List<String> old = new ArrayList<>();
-        for (VolumeCopy.Item item : call.copy().volumes()) {
+        for (FetchOrder.Item item : call.copy().volumes()) {
             if (lacks(item)) {
                 lacking.add(item);
             } else if (isOld(item)) {
@@ -120,9 +120,9 @@ final class VolumeFetch {
             }
         }
         if (!old.isEmpty()) {
-            throw new IOException(VolumeCopy.oldCopy(old));
+            throw new IOException(FetchOrder.oldCopy(old));
         }
-        for (VolumeCopy.Item item : lacking) {
+        for (FetchOrder.Item item : lacking) {
             fetch(item);
         }
         copies.complete(task);
@@ -137,18 +137,18 @@ final class VolumeFetch {
         } catch (IOException unusable) {
             cause = "cannot be read there (" + unusable.getMessage() + ")";
         }
-        throw new IOException(VolumeCopy.describe(place) + " is not copied, and " + cause
+        throw new IOException(FetchOrder.describe(place) + " is not copied, and " + cause
                 + "; put its files there first, or add --no-copy to move without any data");
     }
 
     /// The leader may not have heard of the copy of an undone move yet.
-    private boolean isOld(VolumeCopy.Item item) throws IOException {
+    private boolean isOld(FetchOrder.Item item) throws IOException {
         return item.stale()
                 || VolumeHolder.volume(api, item.to()).filter(copies::isUnused).isPresent();
     }
 
     /// Returns whether this node has no files of the user in a volume.
-    private boolean lacks(VolumeCopy.Item item) throws IOException {
+    private boolean lacks(FetchOrder.Item item) throws IOException {
         Optional<Json.Obj> volume = VolumeHolder.volume(api, item.to());
         if (volume.isEmpty() || copies.isPartial(volume.get())) {
             return true;
@@ -166,7 +166,7 @@ final class VolumeFetch {
         return true;
     }
 
-    private void fetch(VolumeCopy.Item item) throws IOException {
+    private void fetch(FetchOrder.Item item) throws IOException {
         try {
             while (!leader.pull(call.task(), item.to(),
                     frames -> receive(item, new VolumeFrames(frames)))) {
@@ -181,7 +181,7 @@ final class VolumeFetch {
 
     /// An empty volume is made anew, because only a volume with the label is known to be ours. The
     /// wait for the old task may have been long, so it is looked at again.
-    private void receive(VolumeCopy.Item item, VolumeFrames frames) throws IOException {
+    private void receive(FetchOrder.Item item, VolumeFrames frames) throws IOException {
         report("copying volume " + item.from() + " from " + call.copy().source());
         byte head = frames.head();
         Optional<Json.Obj> present = VolumeHolder.volume(api, item.to());
@@ -201,7 +201,7 @@ final class VolumeFetch {
         }
     }
 
-    private void write(VolumeCopy.Item item, VolumeFrames frames) throws IOException {
+    private void write(FetchOrder.Item item, VolumeFrames frames) throws IOException {
         long begin = Time.now();
         bytes = 0;
         try (VolumeHolder holder = VolumeHolder.of(api, item.to())) {

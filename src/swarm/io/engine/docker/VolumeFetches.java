@@ -23,7 +23,7 @@ public final class VolumeFetches {
     }
 
     private final DockerApi api;
-    private final CopiedVolumes copies;
+    private final FetchedVolumes copies;
     /// A fetch is removed when its result was returned, or when it is abandoned.
     private final Map<TaskId, VolumeFetch> fetches = new ConcurrentHashMap<>();
     /// Set by any thread, when the node enters a swarm.
@@ -31,7 +31,7 @@ public final class VolumeFetches {
         throw new IOException("this node is in no swarm");
     };
 
-    VolumeFetches(DockerApi api, CopiedVolumes copies) {
+    VolumeFetches(DockerApi api, FetchedVolumes copies) {
         this.api = api;
         this.copies = copies;
     }

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 /// - `volumes`: those to copy, unless the task's node has files in them already.
 /// - `places`: the mounts that are not copied, and must not be empty. They are paths of the host,
 ///   and volumes with options, whose files outlive them.
-public record VolumeCopy(String source, List<Item> volumes, List<Mount> places) {
+public record FetchOrder(String source, List<Item> volumes, List<Mount> places) {
     /// A volume by its names on both nodes, which a template can make differ. `stale` is set if the
     /// task's node has a volume of that name whose files are not the slot's.
     public record Item(String from, String to, SortedMap<String, String> labels, boolean stale) { }
 
     /// Returns what these mounts need. `before` has the same mounts on the source.
-    public static VolumeCopy of(String source, List<Mount> before, List<Mount> mounts) {
+    public static FetchOrder of(String source, List<Mount> before, List<Mount> mounts) {
         TreeMap<String, Item> volumes = new TreeMap<>();
         List<Mount> places = new ArrayList<>();
         for (int i = 0; i < mounts.size(); i++) {
@@ -34,7 +34,7 @@ public record VolumeCopy(String source, List<Item> volumes, List<Mount> places) 
                 places.add(mount);
             }
         }
-        return new VolumeCopy(source, List.copyOf(volumes.values()), places);
+        return new FetchOrder(source, List.copyOf(volumes.values()), places);
     }
 
     public boolean isEmpty() {

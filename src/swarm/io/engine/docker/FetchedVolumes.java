@@ -34,7 +34,7 @@ import swarm.json.Json;
 /// reported, and no container starts on it. No other is deleted, because a container that is not a
 /// task may have written to it. A file is used because a label cannot change, and a prune would
 /// remove a container or a further volume.
-final class CopiedVolumes {
+final class FetchedVolumes {
     static final String UNFINISHED = "one of its volumes is an unfinished copy of `swarm service "
             + "move`, which is still being written or cannot be removed";
     private static final String PARTIAL = ".partial";
@@ -47,7 +47,7 @@ final class CopiedVolumes {
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
     /// `onChange` is called when volumes change their state, for which the engine has no event.
-    CopiedVolumes(DockerApi api, Path dir, Runnable onChange) {
+    FetchedVolumes(DockerApi api, Path dir, Runnable onChange) {
         this.api = api;
         this.dir = dir;
         this.onChange = onChange;
@@ -93,7 +93,7 @@ final class CopiedVolumes {
 
     /// Throws unless the volume is the one that was created for the task.
     void requireOwn(String task, String name) throws IOException {
-        if (!VolumeHolder.volume(api, name).map(CopiedVolumes::taskOf).equals(Optional.of(task))) {
+        if (!VolumeHolder.volume(api, name).map(FetchedVolumes::taskOf).equals(Optional.of(task))) {
             throw new IOException("another program has made or removed the volume meanwhile");
         }
     }

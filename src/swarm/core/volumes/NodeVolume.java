@@ -15,16 +15,16 @@ import swarm.core.store.Change;
 import swarm.core.store.View;
 
 /// The volume of one name on one node, as of one view: whether it exists, and who uses it.
-public record Copy(String name, Node node, View view) {
+public record NodeVolume(String name, Node node, View view) {
     /// Returns the copies that exist; only the shared ones, if a node reports the volume as shared.
-    static List<Copy> all(String name, View view) {
+    static List<NodeVolume> all(String name, View view) {
         return VolumeChoice.narrow(view.nodesWithVolume(name).stream()
-                .map(node -> new Copy(name, node, view)).filter(Copy::exists).toList(),
-                Copy::isShared);
+                .map(node -> new NodeVolume(name, node, view)).filter(NodeVolume::exists).toList(),
+                NodeVolume::isShared);
     }
 
     /// Returns the copies that are not stale, or all if the others were removed.
-    static List<Copy> current(String name, View view) {
+    static List<NodeVolume> current(String name, View view) {
         return VolumeChoice.narrow(all(name, view), copy -> !copy.isStale());
     }
 
@@ -89,7 +89,7 @@ public record Copy(String name, Node node, View view) {
     }
 
     /// Returns the copies on other nodes that are not stale, and that a task could have instead.
-    Stream<Copy> alternatives(Task task) {
+    Stream<NodeVolume> alternatives(Task task) {
         return all(name, view).stream()
                 .filter(other -> !other.node.id().equals(node.id()) && !other.isStale())
                 .filter(other -> task.spec().allows(other.node) && !other.isOfOtherReplica(task))
