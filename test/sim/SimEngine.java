@@ -392,7 +392,7 @@ public final class SimEngine {
                 new EngineAnswer.Listed(containers.values().stream()
                         .filter(container -> list.matches(container.request.labels()))
                         .map(SimContainer::listed).toList());
-            case EngineCall.ListVolumes _ -> new EngineAnswer.Volumes(volumes.listed());
+            case EngineCall.ListVolumes list -> new EngineAnswer.Volumes(volumes.listed(list));
             case EngineCall.FindEnded find -> new EngineAnswer.Ended(find.containerIds().stream()
                     .filter(id -> byNameOrId(id).filter(SimContainer::alive).isEmpty()).toList(),
                     liveRestore);

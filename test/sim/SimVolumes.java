@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.engine.Container;
+import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineCall.ContainerRequest;
 import swarm.core.model.Mount;
 import swarm.core.model.TaskId;
@@ -36,6 +37,12 @@ public final class SimVolumes {
         TreeMap<String, Volume.Driver> listed = new TreeMap<>(created);
         unused.forEach(name -> listed.put(name, created.get(name).withUnused(true)));
         return listed;
+    }
+
+    SortedMap<String, Volume.Driver> listed(EngineCall.ListVolumes call) {
+        call.wanted().forEach(note -> create(note, "", new TreeMap<>()));
+        call.obsolete().stream().filter(created::containsKey).forEach(this::remove);
+        return listed();
     }
 
     /// Takes a whole copy of a move.

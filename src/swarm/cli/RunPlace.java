@@ -79,6 +79,10 @@ record RunPlace(Optional<String> node, long slot) {
         if (!move.target().isEmpty()) {
             throw CommandException.of("its data is being moved; run the command after the move");
         }
+        if (!move.lack().isEmpty()) {
+            throw CommandException.of("its home cannot be used: " + move.lack() + "; choose one "
+                    + "with `swarm service move`");
+        }
         return Optional.of(move.home()).filter(home -> !home.isEmpty());
     }
 }

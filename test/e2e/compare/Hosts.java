@@ -127,8 +127,16 @@ final class Hosts implements AutoCloseable {
 
     /// Backs up our manager, deletes its state directory while its containers run, and restores it.
     void restoreDaemon() throws IOException {
+        restoreDaemon(backUp());
+    }
+
+    Path backUp() throws IOException {
         Path backup = daemon(0).dir().resolve("saved");
         daemon(0).shell("echo word | swarm backup '" + backup + "'").ok();
+        return backup;
+    }
+
+    void restoreDaemon(Path backup) throws IOException {
         daemon(0).kill();
         TempDirectory.remove(daemon(0).state());
         startDaemon(0);

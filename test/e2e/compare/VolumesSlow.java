@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import e2e.Lab;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,32 @@ class VolumesSlow {
 
     @Test void everyProgramReadsTheRows() throws IOException {
         deployAndUpdate(hosts -> swarm(hosts, "status --check"));
+    }
+
+    /// The old copy is deleted, as the move suggests, and the notes are pruned.
+    @Test void restoreOfABackupFromBeforeAMoveLeadsToTheRows() throws IOException {
+        try (Hosts hosts = new Hosts()) {
+            hosts.startDaemons();
+            swarm(hosts, "init --dispatcher-heartbeat 10s --advertise-addr " + hosts.address(0));
+            create(hosts, "db", "--mount " + WRITE);
+            hosts.join("worker");
+            Path backup = hosts.backUp();
+            swarm(hosts, "service move db.1 node2");
+            String notes = hosts.engine(0, "volume ls -qf name=swarm.left");
+            assertEquals(2, notes.lines().count(), notes);
+            hosts.engine(1, "run --rm -v pg15:/d busybox:lab sh -c 'echo one > /d/rows'");
+            hosts.engine(0, "container prune -f");
+            hosts.engine(0, "volume rm pg15 " + notes.replace('\n', ' '));
+            Lab.await("the notes are written again",
+                    () -> hosts.engine(0, "volume ls -qf name=swarm.left").lines().count() == 2);
+
+            hosts.restoreDaemon(backup);
+            Lab.await("the way to the rows is offered", () -> hosts.daemon(0).swarm("status").out()
+                    .replaceAll("\\s+", " ").contains("service move db.1 node2"));
+            assertEquals("", hosts.engine(0, "ps -qf name=^db"));
+            swarm(hosts, "service move db.1 node2");
+            assertRows(hosts, "db.1");
+        }
     }
 
     static void deployAndUpdate(Sequel sequel) throws IOException {

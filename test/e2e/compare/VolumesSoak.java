@@ -67,7 +67,7 @@ class VolumesSoak {
         hosts.daemon(2).swarm("join", "--token", swarm(hosts, "join-token -q worker"),
                 hosts.address(0)).ok();
         Lab.await("the old container stops", () -> !hosts.engine(2, "ps -q").contains(old));
-        Lab.await("the old node is down, so that a restore does not wait for it",
+        Lab.await("the old node is down",
                 () -> swarm(hosts, "node ls --format {{.Status}}").contains("Down"));
     }
 

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import sim.SimHost;
 import sim.oracles.Violation;
-import swarm.core.model.Volume;
 import swarm.json.Json;
 
 /// A move of the database `service` with its volumes, and a fault at any moment of it. The oracle
@@ -51,11 +50,7 @@ record MoveOperation(VolumeWorld world, RandomGenerator random, String service, 
 
     /// An old copy must end a move. Then the operator removes it, like any other.
     private void clearTarget(String volume) {
-        boolean isOld = world.cluster.leader().orElseThrow().view().volume(to.node, volume)
-                .filter(Volume::isReported).filter(Volume::stale).isPresent();
-        Violation.unless(isOld || !to.engine.volumes().isUnused(volume),
-                "the copy of an undone move counts as current");
-        if (isOld && world.oracle.newestRow(to, volume).isPresent()) {
+        if (world.oracle.newestRow(to, volume).isPresent()) {
             move(to);
             Violation.unless(awaitEnd().str("Error").contains("old copy"), "an old copy is used");
         }

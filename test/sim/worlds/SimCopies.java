@@ -36,8 +36,7 @@ final class SimCopies {
 
     EngineAnswer fetch(SimHost host, EngineCall.FetchVolumes call) {
         for (FetchOrder.Item item : call.copy().volumes()) {
-            boolean isOld = item.stale() || host.engine.volumes().isUnused(item.to());
-            if (isOld && hasFiles(host, item) && !streams.containsKey(call.task() + item.to())) {
+            if (hasFiles(host, item) && !streams.containsKey(call.task() + item.to())) {
                 return failed(FetchOrder.oldCopy(List.of(item.to())));
             }
         }

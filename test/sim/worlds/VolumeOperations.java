@@ -323,21 +323,15 @@ final class VolumeOperations {
     }
 
     /// The only manager loses its state directory. With several managers, the leader restarts.
-    /// The operator may be asked only if the database is on that manager, and has a copy elsewhere.
     private void restore() {
         SimManager leader = world.cluster.leader().orElseThrow();
-        boolean isRestored = world.cluster.membership.managers.size() == 1;
-        boolean mayAsk = isRestored && databaseHost() == leader.host && world.cluster.hosts()
-                .stream().filter(host -> host != leader.host)
-                .flatMap(host -> host.engine.volumes().listed().keySet().stream())
-                .anyMatch(volumesWith(VOLUME)::contains);
-        if (isRestored) {
+        if (world.cluster.membership.managers.size() == 1) {
             leader.host.restore(leader.view());
         } else {
             leader.host.restart();
         }
         operator.pass(AWAY_MS / 2);
-        world.followRemedies("RESTORE", mayAsk);
+        world.followRemedies("RESTORE", false);
     }
 
     /// The only manager is restored from a backup that is older than the database's move. The web

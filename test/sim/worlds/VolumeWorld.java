@@ -134,11 +134,12 @@ public final class VolumeWorld {
     private void follow(Notice notice) {
         log("status: " + notice);
         remedies++;
-        if (notice.cause.matches("waiting for a choice: (volume|the data) .*")) {
+        if (notice.cause.matches("waiting for a choice: volume .*|.*: its data is old.*")) {
             choose(notice);
             return;
         }
-        Matcher commands = COMMAND.matcher(notice.remedy.split("To stay|If both")[0]);
+        Matcher commands = COMMAND.matcher(notice.remedy.replaceFirst("If both.*If it replaces", "")
+                .split("To stay|If the data does not")[0]);
         while (commands.find()) {
             String[] words = commands.group(1).replace("--no-copy ", "").split("[ .]");
             String copy = commands.group(1).contains("--no-copy") ? "&copy=0" : "";
@@ -151,14 +152,12 @@ public final class VolumeWorld {
         }
     }
 
-    /// Of the commands in the remedy, types the one that names the host with the database's rows,
-    /// or that leaves the host to the operator.
+    /// Of the commands in the remedy, types the one that names the host with the database's rows.
     private void choose(Notice notice) {
         String node = "/nodes/" + oracle.hostWithRows(VolumeOperations.VOLUME).node.text();
         String host = operator.read(node).asObj().obj("Description").str("Hostname");
-        String move = "move " + notice.service + ".1 ";
-        Violation.unless(notice.remedy.replace(move + "NODE", move + host)
-                .contains(move + host + "`"), "no command leads to the rows: " + notice);
+        Violation.unless(notice.remedy.contains("move " + notice.service + ".1 " + host + "`"),
+                "no command leads to the rows: " + notice);
         operator.ask("POST", "/services/" + notice.service + "/move?slot=1&node=" + host,
                 Json.obj());
     }

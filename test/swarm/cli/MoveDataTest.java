@@ -106,6 +106,8 @@ class MoveDataTest {
         assertFalse(leader.current(task).mayStart());
         leader.report(task, TaskState.READY);
         assertEquals("b", home());
+        assertFalse(leader.current(task).mayStart(), "the old home has yet to keep its note");
+        site.pass(1);
         assertTrue(leader.current(task).mayStart());
     }
 
@@ -216,11 +218,6 @@ class MoveDataTest {
         assertNeedsNoCopy("db.1", host, "has the data of db.2; choose another node");
     }
 
-    @Test void wholeCopyOfAnUndoneMoveIsAnOldCopy() {
-        site.finishCopy("b", "rows");
-        assertTrue(begin().copy().orElseThrow().volumes().getFirst().stale());
-    }
-
     @Test void moveFromALostHomeRefusesTheCopyOfAnUndoneMove() {
         site.finishCopy("b", "rows");
         leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
@@ -235,26 +232,42 @@ class MoveDataTest {
         assertEquals(List.of(), site.problems());
     }
 
-    @Test void oldCopyStaysOldWhenItIsMoved() {
+    private void leaveWorkerBehind() {
         site.create("worker", ROWS);
         site.type("service scale worker=0");
         site.type("service move db.1 b");
-        site.type("service scale worker=1");
-        site.type("service move worker.1 c");
-        assertTrue(site.problems().toString().contains("worker.1 uses volume rows on c, but the "
-                + "volume of that name on b has other data"), site.problems().toString());
+        site.type("service scale -d worker=1");
+        assertEquals("", site.hosts("worker"));
     }
 
-    @Test void oldCopyThatIsTheOnlyOneBecomesCurrentWhenItIsMoved() {
-        site.create("worker", ROWS);
-        site.type("service scale worker=0");
-        site.type("service move db.1 b");
-        site.type("service scale worker=1");
-        site.type("service rm db");
-        site.removeVolume("b", "rows");
-        site.pass(2);
-        site.type("service move worker.1 c");
-        assertFalse(leader.view.volume(site.swarm.id("c"), "rows").orElseThrow().stale());
+    @ParameterizedTest @CsvSource({"To use the data on b,b", "To use the files on a,a"})
+    void slotWhoseDataHasLeftWaitsForAChoice(String remedy, String host) {
+        leaveWorkerBehind();
+        String problem = site.problems().getFirst();
+        assertTrue(problem.contains("its data is old, and the newer data is on b"), problem);
+        site.type(commands(problem.substring(problem.indexOf(remedy))).getFirst());
+        assertEquals(host, site.hosts("worker"));
+    }
+
+    @Test void volumeThatTheSlotOnlyReadsIsTakenFromItsWriterThere() {
+        site.create("certs", "--replicas 3 --mount src=certs,dst=/certs");
+        site.type("service update --mount-add src=certs,dst=/certs,ro db");
+        assertEquals(List.of("rows"), begin().copy().orElseThrow().volumes().stream()
+                .map(FetchOrder.Item::to).toList());
+    }
+
+    @Test void oldCopyIsNotMoved() {
+        leaveWorkerBehind();
+        assertNeedsNoCopy("worker.1", "c", "nothing can be copied from a");
+    }
+
+    @Test void moveGoesOnIfItsOldHomeCannotKeepTheNote() {
+        Task task = beginCopy();
+        leader.report(task, TaskState.READY);
+        leader.pass(29_000);
+        assertFalse(leader.current(task).mayStart());
+        leader.pass(2_000);
+        assertTrue(leader.current(task).mayStart());
     }
 
     @Test void refusalOfAMoveIsNotShownAfterTheNextOne() {
@@ -272,17 +285,11 @@ class MoveDataTest {
         assertTrue(leader.view.tasks().stream().allMatch(task -> task.copy().isEmpty()));
     }
 
-    @Test void targetIsToldOfACopyThatTheSlotHasLeft() {
-        site.type("service move --no-copy db.1 b");
-        site.swarm.agents = () -> { };
-        site.swarm.call("POST /services/db/move?slot=1&node=a", "{}");
-        assertTrue(fetching().copy().orElseThrow().volumes().getFirst().stale());
-    }
-
-    @Test void targetIsToldThatAVolumeFromEarlierDaysIsNotTheSlots() {
+    @Test void volumeFromEarlierDaysMayStillRefuseAMove() {
         site.createVolume("b", "rows", Map.of());
         site.pass(2);
-        assertTrue(begin().copy().orElseThrow().volumes().getFirst().stale());
+        FetchOrder.Item order = begin().copy().orElseThrow().volumes().getFirst();
+        assertTrue(order.stale(), "a node of 0.14.0 would use the files that it has");
     }
 
     @Test void pathsAreNamed() {
@@ -309,13 +316,6 @@ class MoveDataTest {
     @Test void volumeOfAnotherContainerIsNotCopied() {
         site.compose("a", "rows", true);
         assertTrue(site.attempt("service move db.1 b").contains("a container that is not a task"));
-    }
-
-    @Test void slotThatStaysWithTheOldCopyIsNamed() {
-        site.create("worker", ROWS);
-        site.type("service scale worker=0");
-        assertTrue(site.type("service move db.1 b").startsWith("WARNING: worker.1 would start on "
-                + "the old copy on a. Run `swarm service move worker.1 b` first.\n"));
     }
 
     @Test void slotWithoutAHomeStartsEmptyOnlyOnRequest() {

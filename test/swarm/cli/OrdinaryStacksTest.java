@@ -64,7 +64,7 @@ final class OrdinaryStacksTest {
 
             the same with another argument, at once
             run db rows = redis run a; run pg rows = redis run a b
-            a - FAILS
+            a a notice
 
             the same with another image
             new mysql rows; later; new mariadb rows
@@ -96,7 +96,7 @@ final class OrdinaryStacksTest {
 
             a worker from that image that is added later
             run app files = shop; later; run worker files = shop celery worker
-            a - FAILS
+            a a notice
 
             the same on their only host
             run app @c files = shop; later; run worker @c files = shop celery worker
@@ -104,7 +104,7 @@ final class OrdinaryStacksTest {
 
             a worker that differs only in a variable
             run app -e=ROLE=web files = shop; run worker -e=ROLE=queue files = shop
-            a - FAILS
+            a a notice
 
             a worker whose second replica would not see the files
             new app files; new worker --replicas=2 files
@@ -124,19 +124,23 @@ final class OrdinaryStacksTest {
 
             three members of a cluster with one volume name
             run m1 data = etcd --name=x; run m2 data = etcd --name=y; run m3 data = etcd --name=z
-            a b c
+            a - - FAILS
+
+            the same after a choice for each
+            run m1 data = etcd --name=x; run m2 data = etcd --name=y; move --no-copy m2.1 b
+            a b
 
             members that are numbered in their variables
             run one -e=ID=1 data = kafka; run two -e=ID=2 data = kafka
-            a b
+            a - FAILS
 
             members that are numbered in the names of their files
             run r1 data = redis serve 1.conf; run r2 data = redis serve 2.conf
-            a b
+            a - FAILS
 
             members whose scripts differ in more than a number
             run db-a data = pg sh -c primary; run db-b data = pg sh -c standby
-            a - FAILS
+            a a notice
 
             members that are each bound to their host
             new one @a data; new two @b data; new three @c data
@@ -186,6 +190,38 @@ final class OrdinaryStacksTest {
             a volume that only its image fills, after a drain
             new web files:ro; drain a; activate a
             a
+
+            a database whose volume was filled before a collector came
+            fill c rows; new all --mode=global rows:ro; new db rows
+            bca c
+
+            a reader that may not run on the host of its volume
+            on c app files; new web @a files:ro
+            c - FAILS
+
+            the same on a host that has a copy
+            on c app files; fill a files; new web @a files:ro
+            c a
+
+            a renamed database that may not run on the host of its volume
+            on c db rows; rm db; new pg @a rows
+            - FAILS
+
+            a renamed service with a path
+            on c app /srv; rm app; new shop /srv
+            c
+
+            the same with two services
+            on c app /srv; on c cron /srv; rm app cron; new shop /srv; new tick /srv
+            c c
+
+            the same while its host is drained
+            on c app /srv; rm app; drain c; new shop /srv
+            - FAILS
+
+            two running services with one path
+            on c app /srv; new cron /srv
+            c a
 
             a database with an empty copy on another host
             fill c rows; fill a rows; new db rows

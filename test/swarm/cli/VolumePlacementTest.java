@@ -132,13 +132,12 @@ final class VolumePlacementTest {
         assertEquals("aa", site.hosts("web") + site.hosts("app"));
     }
 
-    @Test void secondCopyOfAProgramAvoidsTheVolumeEvenOnTheEmptiestNode() {
+    @Test void secondReplicaAvoidsTheVolumeEvenOnTheEmptiestNode() {
         VolumeSite site = withDatabase();
         site.create("other", "--replicas 4 --constraint node.hostname!=c");
         site.type("service rm db1");
-        site.create("db2", WRITE);
-        site.create("db1", WRITE);
-        assertEquals("ca", site.hosts("db2") + site.hosts("db1"));
+        site.create("db2", "--replicas 2 " + WRITE);
+        assertEquals("ca", site.hosts("db2"));
     }
 
     @Test void ruleSparesConstraintsSharedStorageAndTheLabel() {

@@ -1,6 +1,7 @@
 package swarm.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static swarm.cli.VolumePlacementTest.READ;
 import static swarm.cli.VolumePlacementTest.WRITE;
@@ -118,16 +119,50 @@ final class VolumeRemediesTest {
         assertEquals(host, site.hosts("db2"));
     }
 
-    @Test void taskThatAMoveLeavesBehindIsNamed() {
+    @Test void moveWithoutACopyTakesReadersAlongAndLeavesWriters() {
         for (String mount : List.of(WRITE, READ)) {
             VolumeSite site = withDatabase();
             site.create("app", mount);
             site.type("service move --no-copy db1.1 b");
-            assertEquals("c", site.hosts("app"));
-            site.type(site.problems().getFirst().split("`(swarm )?")[1]);
-            assertEquals("b", site.hosts("app"));
-            site.type("status --check");
+            assertEquals(mount.equals(WRITE) ? "c" : "b", site.hosts("app"));
+            assertEquals(List.of(), site.problems());
         }
+    }
+
+    @Test void readerWaitsForARemovedHomeAndFollowsItsWriter() {
+        VolumeSite site = withDatabase();
+        site.create("web", READ);
+        site.leader.setStatus(site.swarm.id("c"), Node.State.DOWN);
+        site.type("node rm c");
+        site.pass(300);
+        assertEquals("", site.hosts("web"));
+        assertTrue(site.problems().getLast().contains("It follows when db1.1 has a new home"));
+        site.createVolume("b", "rows", Map.of());
+        site.type("service move db1.1 b");
+        assertEquals("b", site.hosts("web"));
+    }
+
+    @ParameterizedTest @ValueSource(booleans = {true, false})
+    void serviceStartsEmptyOnceItsPredecessorAndItsNodeAreRemoved(boolean nodeFirst) {
+        VolumeSite site = withDatabase(WRITE + " --mount type=bind,src=/srv,dst=/srv");
+        site.leader.setStatus(site.swarm.id("c"), Node.State.DOWN);
+        List<String> removals = List.of("node rm c", "service rm db1");
+        (nodeFirst ? removals : removals.reversed()).forEach(site::type);
+        site.create("db1", WRITE);
+        assertEquals("a", site.hosts("db1"));
+    }
+
+    @ParameterizedTest @CsvSource({"To use the data on c,c", "To use the files on a,a"})
+    void updateThatAddsTheVolumeOfAnotherNodeWaits(String remedy, String host) {
+        VolumeSite site = withDatabase();
+        site.createOn("a", "front", "--mount src=own,dst=/own");
+        site.type("service update -d --mount-add src=rows,dst=/d,ro front");
+        assertTrue(site.leader.view.tasksWithVolume("rows", site.swarm.id("a")).isEmpty());
+        String problem = site.problems().toString();
+        assertTrue(problem.contains("it lacks volume rows, which is on c"), problem);
+        site.type(problem.substring(problem.indexOf(remedy)).split("`(swarm )?")[1]);
+        assertEquals(host, site.hosts("front"));
+        assertFalse(site.problems().toString().contains("lacks"));
     }
 
     @Test void pinnedTaskWaitsForTheVolumeUntilItIsSentAway() {
@@ -274,13 +309,12 @@ final class VolumeRemediesTest {
         site.follow("If it has replaced");
     }
 
-    @ParameterizedTest @CsvSource({"To go there,c", "To stay,a"})
-    void readerThatCameBeforeAConstrainedWriterIsNamed(String remedy, String host) {
+    @Test void readerThatCameBeforeAConstrainedWriterFollowsIt() {
         VolumeSite site = new VolumeSite();
         site.create("dump", READ);
         site.create("db1", WRITE + " --constraint node.hostname==c");
-        site.follow(remedy);
-        assertEquals(host, site.hosts("dump"));
+        assertEquals(List.of(), site.problems());
+        assertEquals("c", site.hosts("dump"));
     }
 
     @Test void moveWithoutACopyIsUndoneIfItsTaskFailsSoon() {

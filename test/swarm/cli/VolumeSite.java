@@ -10,10 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import swarm.core.model.Cluster;
+import swarm.core.model.Epoch;
 import swarm.core.model.Mount;
 import swarm.core.model.MountTable;
+import swarm.core.model.MoveNote;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
@@ -21,6 +25,8 @@ import swarm.core.model.Volume;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.slots.Shares;
 import swarm.core.store.Change;
+import swarm.core.store.View;
+import swarm.core.volumes.NodeNotes;
 import swarm.json.Json;
 
 /// A swarm in memory with the hosts a, b and c, on which a test types commands. The engines create
@@ -34,6 +40,8 @@ final class VolumeSite {
     private final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
     /// The volumes of each engine.
     private final TreeMap<NodeId, TreeMap<String, Volume.Driver>> engines = new TreeMap<>();
+    /// The nodes that neither report their volumes nor keep notes.
+    final TreeSet<NodeId> silent = new TreeSet<>();
 
     VolumeSite() {
         world.daemon = Optional.of(swarm);
@@ -153,6 +161,23 @@ final class VolumeSite {
         pass(2);
     }
 
+    /// Returns the names of the notes that a host's engine has.
+    List<String> notes(String host) {
+        return engines.get(swarm.id(host)).keySet().stream()
+                .filter(name -> MoveNote.Kept.parse(name).isPresent()).toList();
+    }
+
+    /// Sets the store back, and leaves the engines as they are. A restore also begins an epoch.
+    void setBack(View backup, boolean isRestore) {
+        leader.view = backup;
+        leader.elect();
+        if (isRestore) {
+            Cluster cluster = backup.cluster().orElseThrow();
+            leader.write(new Change.Update(cluster.withEpoch(
+                    new Epoch(cluster.epoch().number() + 2, "", "", leader.wallClock()))));
+        }
+    }
+
     void removeVolume(String host, String name) {
         engines.get(swarm.id(host)).remove(name);
     }
@@ -161,9 +186,19 @@ final class VolumeSite {
         for (int second = 0; second < seconds; second++) {
             leader.runAgents();
             leader.view.tasks().stream().filter(Task::occupiesNode).forEach(this::createVolumes);
-            engines.forEach(swarm.volumes::onReport);
+            engines.forEach(this::report);
             leader.pass(1_000);
         }
+    }
+
+    private void report(NodeId node, TreeMap<String, Volume.Driver> volumes) {
+        if (silent.contains(node)) {
+            return;
+        }
+        NodeNotes notes = new NodeNotes(node, leader.view);
+        notes.wanted().forEach(name -> volumes.put(name, Volume.Driver.of("", new TreeMap<>())));
+        notes.obsolete().forEach(volumes::remove);
+        swarm.volumes.onReport(node, volumes);
     }
 
     private void createVolumes(Task task) {

@@ -6,12 +6,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import swarm.Program;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
-import swarm.core.model.WantedTask;
 import swarm.core.protocol.AgentMessage;
 import swarm.runtime.Backoff;
 import swarm.runtime.NodeTimeouts;
@@ -56,8 +53,6 @@ final class ManagerSession {
     private static final long SPREAD_MS = 200;
 
     private final RandomGenerator random;
-    /// The node's tasks, which are read for each registration.
-    private final Supplier<List<WantedTask>> tasks;
     private final Backoff redial = new Backoff(250, REDIAL_MAX_MS);
 
     /// Delays between dials to named leaders. The first dial is immediate and the next ones are
@@ -117,9 +112,8 @@ final class ManagerSession {
     /// disconnected, and must not restart tasks by itself. The mere end of a session is no refusal.
     private Optional<Problem> refusal = Optional.empty();
 
-    ManagerSession(RandomGenerator random, Supplier<List<WantedTask>> tasks, long now) {
+    ManagerSession(RandomGenerator random, long now) {
         this.random = random;
-        this.tasks = tasks;
         this.askAt = now;
         this.heardAt = now;
     }
@@ -395,8 +389,7 @@ final class ManagerSession {
         if (description.isPresent() && askedAt == NEVER && now >= askAt) {
             askedAt = now;
             described = description;
-            out.add(new AgentOutput.ToManager(new AgentMessage.Register(description.get(),
-                    Program.VERSION, Optional.of(tasks.get()))));
+            out.add(new AgentOutput.ToManager(new AgentMessage.Register(description.get())));
         }
     }
 

@@ -33,17 +33,19 @@ final class TaskDriver {
     private final NodeRoutes routes;
     private final DependencyStore files;
     private final StatusReporter reporter;
+    private final VolumeReporter volumes;
 
     /// Set by [#onHost] before any other call, and again when the host's addresses change.
     private AgentConfig self;
 
     TaskDriver(PendingCalls calls, EngineMonitor engine, NodeRoutes routes, DependencyStore files,
-            StatusReporter reporter) {
+            NodeReports reports) {
         this.calls = calls;
         this.engine = engine;
         this.routes = routes;
         this.files = files;
-        this.reporter = reporter;
+        this.reporter = reports.statuses;
+        this.volumes = reports.volumes;
         machines = new TaskMachines(calls, hung, files);
         saves = new SavedLines(machines);
     }
@@ -142,7 +144,8 @@ final class TaskDriver {
     private void startCall(TaskMachine machine, long now, List<AgentOutput> started) {
         Optional<EngineCall> next = machine.nextCall(now);
         Optional<String> delay = next.flatMap(call -> call instanceof EngineCall.Create
-                ? unassigned.delay(machine, self) : failedPulls.delay(call, now));
+                ? unassigned.delay(machine, self) : failedPulls.delay(call, now))
+                .or(() -> next.flatMap(call -> volumes.delay(machine.task(), call, self)));
         delay.ifPresent(machine::explainWait);
         next.filter(call -> delay.isEmpty() && machines.hasRoom(machine, call))
                 .filter(call -> !mustWait(machine, call))

@@ -12,6 +12,7 @@ import swarm.core.model.Cluster;
 import swarm.core.model.Dependency;
 import swarm.core.model.Epoch;
 import swarm.core.model.Ids;
+import swarm.core.model.MoveNote;
 import swarm.core.model.Network;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -231,6 +232,9 @@ public final class Dispatcher implements ControlLoop {
                 certified = true;
                 wakeAll(_ -> { });
             }
+            case Volume volume when volume.lastNote().isPresent()
+                    || volume.name().startsWith(MoveNote.Kept.PREFIX) ->
+                markBusy(volume.node(), NodeSession::notesChanged);
             case Service _, Dependency _, Network _, SlotRecord _, Volume _ -> { }
         }
     }
@@ -268,7 +272,7 @@ public final class Dispatcher implements ControlLoop {
         register(latestView, moment);
         lostHosts.decide(latestView, sessions, moment.nowMs(), changes);
         markSilentDown(latestView, moment, changes);
-        describe(latestView, moment, changes);
+        describe(latestView, changes);
         statuses(latestView, moment, changes);
         orphans(latestView, moment, changes);
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
@@ -432,21 +436,13 @@ public final class Dispatcher implements ControlLoop {
         markBusy(agent.node(), NodeSession::membershipChanged);
     }
 
-    /// Ends after a node that reports moves, because the next one may report the same slots.
-    private void describe(View latestView, Moment moment, List<Change> changes) {
+    private void describe(View latestView, List<Change> changes) {
         Peers.Numbers numbers = new Peers.Numbers(latestView);
         for (Map.Entry<NodeId, NodeSession> entry : busy.entrySet()) {
             NodeSession session = entry.getValue();
             if (session.pending() && changes.size() < BATCH_CHANGES) {
-                Optional<Node> stored = latestView.node(entry.getKey());
-                stored.flatMap(node -> session.takeNode(node, latestView))
+                latestView.node(entry.getKey()).flatMap(node -> session.takeNode(node, latestView))
                         .ifPresent(node -> changes.add(new Change.Update(numbers.assign(node))));
-                List<Change> moves = stored.map(node ->
-                        session.laterMoves(node, latestView, moment.wallClock())).orElse(List.of());
-                changes.addAll(moves);
-                if (!moves.isEmpty()) {
-                    return;
-                }
             }
         }
     }

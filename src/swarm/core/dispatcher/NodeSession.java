@@ -1,6 +1,5 @@
 package swarm.core.dispatcher;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,16 +15,13 @@ import swarm.core.model.NodeProblems;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
-import swarm.core.model.WantedTask;
 import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.DependencyUse;
 import swarm.core.routes.RoutePublisher;
 import swarm.core.routes.SessionRoutes;
 import swarm.core.slots.Shares;
-import swarm.core.store.Change;
 import swarm.core.store.View;
-import swarm.core.volumes.LaterMoves;
-import swarm.core.volumes.RestoreMarks;
+import swarm.core.volumes.NodeNotes;
 import swarm.runtime.Invariant;
 
 /// The session of one agent: the node's description, the assignments sent, and the statuses that
@@ -53,8 +49,9 @@ final class NodeSession {
     private Node.Description description;
     private boolean untold = true;
 
-    /// The tasks that the agent had when it registered.
-    private final Optional<List<WantedTask>> formerTasks;
+    /// The notes that were last sent, and whether they may have changed since.
+    private AgentMessage.KeepNotes notes = AgentMessage.KeepNotes.NONE;
+    private boolean notesDue = true;
 
     /// Whether the node was lost repeatedly and must stay connected for longer. Until then it keeps
     /// its tasks but gets no new ones.
@@ -102,7 +99,6 @@ final class NodeSession {
         this.node = agent.node();
         this.addr = addr;
         this.description = register.description();
-        this.formerTasks = register.tasks();
         this.routes = new SessionRoutes(publisher, id, node);
     }
 
@@ -159,6 +155,8 @@ final class NodeSession {
         if (number == 0) {
             fullDue = true;
             membershipDue = true;
+            notes = AgentMessage.KeepNotes.NONE;
+            notesDue = true;
             trust = Optional.empty();
         } else if (number > acknowledged) {
             acknowledged = number;
@@ -201,17 +199,24 @@ final class NodeSession {
         return wanted.equals(stored) ? Optional.empty() : Optional.of(wanted);
     }
 
-    /// Returns what follows from the agent's tasks if this is its first session after a restore.
-    List<Change> laterMoves(Node stored, View view, Instant now) {
-        return formerTasks.filter(_ -> RestoreMarks.owesTasks(stored))
-                .map(tasks -> new LaterMoves(stored, view).fromTasks(tasks, now)).orElse(List.of());
+    void notesChanged() {
+        notesDue = true;
+    }
+
+    private Optional<AgentMessage.KeepNotes> takeNotes(View committed) {
+        AgentMessage.KeepNotes before = notes;
+        if (notesDue) {
+            NodeNotes stored = new NodeNotes(node, committed);
+            notes = new AgentMessage.KeepNotes(stored.wanted(), stored.obsolete());
+            notesDue = false;
+        }
+        return Optional.of(notes).filter(_ -> !notes.equals(before));
     }
 
     /// Every session begins by catching up. That is not stored for a node that has stayed up, so a
     /// new leader or a restart of the daemon withdraws no task.
     private Node.Description descriptionFor(Node stored, Predicate<String> neededShares) {
-        return RestoreMarks
-                .keepMark(stored, description.orLastKnown(stored.description(), neededShares))
+        return description.orLastKnown(stored.description(), neededShares)
                 .withCatchingUp(description.catchingUp() && !stored.hasReportedTasks());
     }
 
@@ -243,6 +248,7 @@ final class NodeSession {
             due.ifPresent(told::add);
         }
         trust = due;
+        takeNotes(committed).ifPresent(told::add);
         if (proposed.isPresent() && stored(proposed.get(), committed)) {
             told.add(new AgentMessage.TaskStatusAck(id, proposed.get().number()));
             proposed = Optional.empty();

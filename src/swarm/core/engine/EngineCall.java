@@ -31,7 +31,12 @@ public sealed interface EngineCall {
     }
 
     /// Lists the named volumes. Returns `Volumes`, or `Done` from an engine that cannot have any.
-    record ListVolumes() implements EngineCall { }
+    /// It first creates the `wanted` notes that are missing, and then deletes the `obsolete` ones.
+    record ListVolumes(List<String> wanted, List<String> obsolete) implements EngineCall {
+        public ListVolumes() {
+            this(List.of(), List.of());
+        }
+    }
 
     /// Finds out which of these containers do not run, without asking the engine. Returns `Ended`.
     record FindEnded(List<String> containerIds) implements EngineCall { }

@@ -69,7 +69,9 @@ final class ChangeText {
             case Service service -> facts(service);
             case Task task -> facts(task.state(), task.desiredState(), task.nodeId());
             case SlotRecord slot -> slot.home().map(_ -> "on " + slot.hostname()).stream().toList();
-            case Volume volume -> volume.stale() ? List.of("stale") : List.<String>of();
+            case Volume volume -> volume.note()
+                    .map(note -> note.left() ? "left for " + note.hostname() : "at home").stream()
+                    .toList();
             case Dependency _, Network _ -> List.<String>of();
         });
     }

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 /// The data that a task of `service move` needs before its container is created.
 ///
 /// - `source`: the name of the node that has the data, for messages.
-/// - `volumes`: those to copy, unless the task's node has files in them already.
+/// - `volumes`: those to copy. The task's node must have no files in them.
 /// - `places`: the mounts that are not copied, and must not be empty. They are paths of the host,
 ///   and volumes with options, whose files outlive them.
 public record FetchOrder(String source, List<Item> volumes, List<Mount> places) {
-    /// A volume by its names on both nodes, which a template can make differ. `stale` is set if the
-    /// task's node has a volume of that name whose files are not the slot's.
+    /// A volume by its names on both nodes, which a template can make differ.
+    // COMPAT(0.16.0): store false as `stale`, without which a node of 0.14.0 uses other files
     public record Item(String from, String to, SortedMap<String, String> labels, boolean stale) { }
 
     /// Returns what these mounts need. `before` has the same mounts on the source.
@@ -29,7 +29,7 @@ public record FetchOrder(String source, List<Item> volumes, List<Mount> places) 
             boolean isInMemory = "tmpfs".equals(options.get("type"));
             if (mount.isNamedLocalVolume() && options.isEmpty()) {
                 volumes.putIfAbsent(mount.source(), new Item(before.get(i).source(), mount.source(),
-                        volume.map(Mount.VolumeOptions::labels).orElseGet(TreeMap::new), false));
+                        volume.map(Mount.VolumeOptions::labels).orElseGet(TreeMap::new), true));
             } else if (mount.storage() == Storage.LOCAL && !isInMemory) {
                 places.add(mount);
             }

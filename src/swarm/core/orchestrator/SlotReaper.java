@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.SlotRoles;
@@ -19,7 +20,7 @@ import swarm.core.store.Transaction;
 import swarm.core.store.View;
 
 /// Deletes the slot records of removed services. A record with a home is kept for a later service
-/// of the same name, unless there are too many of them.
+/// of the same name, unless its node was removed too, or there are too many of them.
 public final class SlotReaper implements ControlLoop {
     /// Maximum number of homes kept for removed services: some megabytes.
     private static final int UNOWNED_MAX = 10_000;
@@ -39,9 +40,13 @@ public final class SlotReaper implements ControlLoop {
     }
 
     @Override public void onEvent(StoreEvent event, View view) {
-        if (event instanceof StoreEvent.Deleted(Service service)) {
-            String prefix = SlotRecord.keyPrefix(service.spec().name());
-            scans.put(prefix, prefix);
+        switch (event) {
+            case StoreEvent.Deleted(Service service) -> {
+                String prefix = SlotRecord.keyPrefix(service.spec().name());
+                scans.put(prefix, prefix);
+            }
+            case StoreEvent.Deleted(Node _) -> scans.put("", "");
+            case StoreEvent.Created _, StoreEvent.Updated _, StoreEvent.Deleted _ -> { }
         }
         if (event.object().kind() == StoredObject.Kind.SLOT) {
             forget(event.object().key());
@@ -57,7 +62,7 @@ public final class SlotReaper implements ControlLoop {
                     .findFirst().filter(record -> record.key().startsWith(prefix));
             next.ifPresent(record -> scans.put(prefix, record.key()));
             next.filter(record -> hasNoService(record, view))
-                    .flatMap(record -> disown(record,
+                    .flatMap(record -> disown(record, view,
                             prefix.isEmpty() ? record.version().index() : view.index()))
                     .ifPresent(gone::add);
         }
@@ -71,8 +76,8 @@ public final class SlotReaper implements ControlLoop {
     }
 
     /// Takes a record whose service was removed, and returns the key of a record to delete.
-    private Optional<String> disown(SlotRecord record, long index) {
-        if (record.home().isEmpty()) {
+    private Optional<String> disown(SlotRecord record, View view, long index) {
+        if (record.home().flatMap(view::node).isEmpty()) {
             return Optional.of(record.key());
         }
         byAge.add(unowned.computeIfAbsent(record.key(), key -> new Unowned(index, key)));

@@ -9,5 +9,6 @@ import swarm.json.WriteEmpty;
 /// - `accepted`: that node has checked what it has of the data.
 /// - `progress`: the last report of that node, such as its bytes and its rate.
 /// - `error`: why the last move was undone; empty if it was not.
+/// - `lack`: why the home does not have all the slot's data; empty if it has.
 public record MoveProgress(@WriteEmpty String home, String target, boolean accepted,
-        String progress, String error) { }
+        String progress, String error, String lack) { }

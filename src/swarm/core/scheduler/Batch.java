@@ -3,7 +3,6 @@ package swarm.core.scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import swarm.core.model.Node;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskStatus;
@@ -12,7 +11,6 @@ import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
-import swarm.core.volumes.NodeVolume;
 
 /// One decision of the scheduler: its input, its changes, and the work done so far.
 final class Batch {
@@ -51,12 +49,8 @@ final class Batch {
         return view.task(task).orElseThrow();
     }
 
-    /// Adds what follows for the volumes of a task from its node.
-    void claimVolumes(Task task, Node node) {
-        for (VolumeUse use : VolumeUse.of(task)) {
-            volumes.add(use.name());
-            new NodeVolume(use.name(), node, view).markFor(task, use).ifPresent(changes::add);
-        }
+    void claimVolumes(Task task) {
+        VolumeUse.of(task).forEach(use -> volumes.add(use.name()));
     }
 
     /// Returns whether a task with one of this task's volumes was placed. The view lacks that, so

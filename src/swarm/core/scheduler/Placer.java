@@ -13,6 +13,7 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TaskNetwork;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
+import swarm.core.slots.DataHomes;
 import swarm.core.store.Change;
 import swarm.core.volumes.VolumeDrivers;
 
@@ -75,11 +76,12 @@ final class Placer {
                 : "scheduler confirmed task can run on preassigned node";
         Task assigned = task.withNetworks(networks.get()).withNode(node.node().id())
                 .withGenericResources(node.generic(task))
+                .withGeneration(new DataHomes(batch.view).generationFor(task, node.node()))
                 .withStatus(TaskStatus.of(batch.moment.wallClock(), TaskState.ASSIGNED, message));
         node.add(assigned);
         placed.add(task.id());
         batch.changes.add(Change.TaskUpdate.assigned(assigned));
-        batch.claimVolumes(task, node.node());
+        batch.claimVolumes(task);
         return Optional.empty();
     }
 

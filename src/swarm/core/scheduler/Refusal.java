@@ -6,13 +6,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.model.Task;
 import swarm.core.model.TaskStatus;
 import swarm.core.store.View;
-import swarm.core.volumes.RestoreMarks;
 
 /// Why a task cannot be placed: the message for its status, and the changes that could help.
 record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
@@ -23,30 +21,9 @@ record Refusal(String err, List<Need> needs, Optional<Pin> pin) {
         this(err, needs, Optional.empty());
     }
 
-    static Refusal awaits(NodeId node, Problem problem) {
-        return new Refusal(problem.cause(), List.of(), Optional.of(new Pin(node, problem)));
-    }
-
-    /// Returns the refusal of a task whose home is ready, while a node may still report a move.
-    static Refusal awaitsReport(NodeId home, Node other, View view) {
-        String name = other.description().hostname();
-        Problem problem = Problem.Kind.DATA_AWAITED.about(name, "waiting for " + name
-                + ", because the task may have moved there after the swarm's backup")
-                .withRemedy(toReport(other) + " If it is lost or has joined as a new node, run "
-                        + "`swarm node rm -f " + view.nameOrId(other) + "`.");
-        return new Refusal(problem.cause(), List.of(Need.node(other.id())),
-                Optional.of(new Pin(home, problem)));
-    }
-
-    private static String toReport(Node node) {
-        String name = node.description().hostname();
-        if (RestoreMarks.owesJoin(node)) {
-            return "On " + name + ", start Docker, run `swarm leave --force`, and join again.";
-        }
-        return RestoreMarks.owesTasks(node)
-                ? "If " + name + " does not return by itself, run there the command that "
-                        + "`swarm join-token worker` prints."
-                : "On " + name + ", start Docker, so that it lists its volumes.";
+    static Refusal awaits(Task task, NodeId node, Problem problem) {
+        return new Refusal(problem.cause(), Need.volumes(task),
+                Optional.of(new Pin(node, problem)));
     }
 
     /// Returns the task's status with this reason.

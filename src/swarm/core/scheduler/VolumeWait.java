@@ -13,7 +13,6 @@ import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
-import swarm.core.model.VolumeUse;
 import swarm.core.slots.SlotState;
 import swarm.core.slots.SlotStorage;
 import swarm.core.store.View;
@@ -28,16 +27,28 @@ record VolumeWait(VolumeChoice choice, View view) {
 
     /// The node with the task's volumes cannot take it.
     Problem forNode(Node node, String obstacle, SortedMap<NodeId, NodeInfo> nodes) {
-        Task task = choice.task();
         String data = SlotRecord.describe(host(node),
-                VolumeUse.of(task).stream().map(VolumeUse::name).toList());
+                choice.offers().stream().map(offer -> offer.getFirst().name()).toList());
         Problem problem = Problem.Kind.DATA_AWAITED.about(host(node), "waiting for data on " + data
                 + ": " + obstacle);
-        Optional<String> other = canBeMoved() ? otherNode(nodes, node) : Optional.empty();
         String toUse = node.spec().availability() == Node.Availability.ACTIVE ? problem.remedy()
                 : "Run `swarm node update --availability active " + view.nameOrId(node) + "`.";
-        return problem.withRemedy(
-                toUse + " " + Phrases.waysOut(SlotRecord.name(task), other, false));
+        return problem.withRemedy(toUse + " " + waysOut(nodes, node.id()));
+    }
+
+    /// The task cannot have the home of one of its volumes.
+    Problem forMissedHome(SortedMap<NodeId, NodeInfo> nodes) {
+        SlotRecord home = choice.missed().getFirst();
+        boolean isRemoved = view.node(home.node()).isEmpty();
+        return Problem.Kind.DATA_AWAITED.about(home.hostname(), "waiting for data on "
+                + SlotRecord.describe(home.hostname(), home.sources()) + ": "
+                + (isRemoved ? "the node was removed" : "the task may not run there"))
+                .withRemedy((isRemoved ? "It follows when " + home.slotName() + " has a new home. "
+                        : "Change its constraints. ") + waysOut(nodes, home.node()));
+    }
+
+    private String waysOut(SortedMap<NodeId, NodeInfo> nodes, NodeId awaited) {
+        return Phrases.waysOut(slot(), otherNode(nodes, awaited).filter(_ -> canBeMoved()), false);
     }
 
     /// A task that may be a second server has found its volume in use.
@@ -46,24 +57,24 @@ record VolumeWait(VolumeChoice choice, View view) {
         Node node = rival.copy().node();
         Task other = rival.writer();
         String replaces = other.serviceId().equals(choice.task().serviceId()) ? ""
-                : "If it replaces " + other.serviceName() + ", run `swarm service rm "
-                        + other.serviceName() + "`. ";
-        String apart = otherNode(nodes, node).filter(_ -> canBeMoved())
+                : " If it replaces " + other.serviceName() + ", run `swarm service rm "
+                        + other.serviceName() + "`.";
+        String apart = otherNode(nodes, node.id()).filter(_ -> canBeMoved())
                 .map(word -> " To give it a volume of its own, run " + move(NO_COPY + slot(), word)
                         + ".").orElse("");
         String cause = "waiting for a choice: " + SlotRecord.name(other) + " writes to volume "
                 + rival.copy().name() + " on " + host(node)
                 + ", and a second server there could damage the files";
-        return Problem.Kind.DATA_AWAITED.about(host(node), cause).withRemedy(replaces
-                + "If both are to use these files, run " + command(node) + "." + apart
+        return Problem.Kind.DATA_AWAITED.about(host(node), cause).withRemedy(
+                "If both are to use these files, run " + command(node) + "." + apart + replaces
                 + " If the data does not matter, run " + unpin() + ".");
     }
 
     /// Returns a node besides this one that would take the task, and has no writer like it.
-    private Optional<String> otherNode(SortedMap<NodeId, NodeInfo> nodes, Node present) {
+    private Optional<String> otherNode(SortedMap<NodeId, NodeInfo> nodes, NodeId present) {
         SlotState slot = SlotState.of(choice.service(), Slot.of(choice.task()), view);
         return new MoveCheck(slot, other -> nodes.get(other.id())).otherNode(
-                other -> !other.equals(present.id()) && !choice.taken().contains(other));
+                other -> !other.equals(present) && !choice.taken().contains(other));
     }
 
     /// Several nodes have the task's volumes, or no free node has them all.
@@ -122,7 +133,8 @@ record VolumeWait(VolumeChoice choice, View view) {
     private static String describe(List<NodeVolume> offer) {
         String hosts = offer.stream().map(copy -> host(copy.node())).sorted().limit(HOSTS_MAX)
                 .collect(Collectors.joining(", "));
-        return "volume " + offer.getFirst().name() + " is on " + hosts
+        String name = offer.getFirst().name();
+        return (name.startsWith("/") ? "path " : "volume ") + name + " is on " + hosts
                 + (offer.size() > HOSTS_MAX ? " and more" : "");
     }
 

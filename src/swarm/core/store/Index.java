@@ -178,7 +178,7 @@ enum Index {
         return switch (object) {
             case Volume volume -> List.of(volume(volume.name(), volume.node(), volume.kind()));
             case SlotRecord slot ->
-                    each(slot.volumes(), name -> volume(name, slot.node(), slot.kind()));
+                    each(slot.sources(), name -> volume(name, slot.node(), slot.kind()));
             case Task task when task.occupiesNode() -> each(VolumeUse.of(task),
                     use -> volume(use.name(), task.nodeId().orElseThrow(), task.kind()));
             case Cluster _, Node _, Service _, Task _, Dependency _, Network _ -> List.of();

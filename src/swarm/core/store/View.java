@@ -303,11 +303,15 @@ public final class View {
 
     /// Returns the nodes that have a volume, a home with it, or a task that mounts it.
     public List<Node> nodesWithVolume(String name) {
+        return idsWithVolume(name).flatMap(id -> node(id).stream()).toList();
+    }
+
+    private Stream<NodeId> idsWithVolume(String name) {
         Key prefix = Key.of(Index.volumePrefix(name));
         TreeSet<String> ids = new TreeSet<>();
         tables.of(Index.VOLUME_USERS).byKey().forEachKey(prefix, prefix.endOfPrefix(),
                 key -> ids.add(key.text().substring(prefix.text().length())));
-        return ids.stream().flatMap(id -> nodeTable().find(id).stream()).toList();
+        return ids.stream().map(NodeId::new);
     }
 
     /// Returns the tasks that mount a local volume of a node, and have not ended.
@@ -320,6 +324,13 @@ public final class View {
     public List<SlotRecord> slotRecordsWithVolume(String name, NodeId node) {
         return slotRecordTable().find(Index.VOLUME_USERS,
                 Index.volume(name, node, StoredObject.Kind.SLOT));
+    }
+
+    /// Returns the records of the slots whose home is for a volume or a path, on any node, also on
+    /// one that was removed.
+    public List<SlotRecord> slotRecordsWith(String source) {
+        return idsWithVolume(source)
+                .flatMap(id -> slotRecordsWithVolume(source, id).stream()).toList();
     }
 
     /// Returns the outcome of a client's write; empty if it is unknown or too old.

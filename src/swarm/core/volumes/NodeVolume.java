@@ -10,8 +10,8 @@ import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.Volume;
 import swarm.core.model.VolumeUse;
+import swarm.core.slots.DataHomes;
 import swarm.core.slots.Shares;
-import swarm.core.store.Change;
 import swarm.core.store.View;
 
 /// The volume of one name on one node, as of one view: whether it exists, and who uses it.
@@ -23,9 +23,9 @@ public record NodeVolume(String name, Node node, View view) {
                 NodeVolume::isShared);
     }
 
-    /// Returns the copies that are not stale, or all if the others were removed.
+    /// Returns the copies that are not old, or all if the others were removed.
     static List<NodeVolume> current(String name, View view) {
-        return VolumeChoice.narrow(all(name, view), copy -> !copy.isStale());
+        return VolumeChoice.narrow(all(name, view), copy -> !copy.isOld());
     }
 
     /// Returns whether the node has the volume, or will create it for a task. On a node that does
@@ -57,43 +57,27 @@ public record NodeVolume(String name, Node node, View view) {
         return new Shares(task, view).sources(node.id()).contains(name);
     }
 
-    boolean isStale() {
-        return stored().filter(Volume::stale).isPresent() && !isShared();
+    boolean isOld() {
+        return new DataHomes(view).isOld(node.id(), name);
     }
 
-    /// Returns the change that stores whether this copy is stale; empty if that is stored already.
-    public Optional<Change> mark(boolean stale) {
-        if (stored().isEmpty()) {
-            Volume expected = Volume.expected(node.id(), name);
-            return Optional.of(new Change.Create(expected.withStale(stale)));
-        }
-        return stored().filter(volume -> volume.stale() != stale)
-                .map(volume -> new Change.Update(volume.withStale(stale)));
+    /// Returns whether only tasks without a home mount this copy, and the volume is elsewhere too.
+    boolean isMadeBesideTheData() {
+        return tasks().findAny().isPresent() && !isOfSlot() && all(name, view).stream()
+                .anyMatch(other -> other.driver().isPresent() || other.isOfSlot());
     }
 
-    /// Returns the change that stores that the operator wants this copy as it is.
-    public Optional<Change> accept() {
-        return stored().map(Volume::asAccepted).map(Change.Update::new);
+    private boolean isOfSlot() {
+        return homes().findAny().isPresent()
+                || writers().anyMatch(task -> isOfService(task) && task.generation().isPresent());
     }
 
-    /// Returns the change to store when a pending task gets this copy. A new copy is stale if the
-    /// data is elsewhere. It stays so until a writer has no better one.
-    public Optional<Change> markFor(Task task, VolumeUse use) {
-        boolean isNew = !exists() && stored().isEmpty();
-        if (!isNew && !isStale()) {
-            return Optional.empty();
-        }
-        boolean stale = use.follows(task) ? !all(name, view).isEmpty()
-                : alternatives(task).findAny().isPresent();
-        return stale == isStale() ? Optional.empty() : mark(stale);
-    }
-
-    /// Returns the copies on other nodes that are not stale, and that a task could have instead.
+    /// Returns the copies on other nodes that are not old, and that a task could have instead.
     Stream<NodeVolume> alternatives(Task task) {
         return all(name, view).stream()
-                .filter(other -> !other.node.id().equals(node.id()) && !other.isStale())
+                .filter(other -> !other.node.id().equals(node.id()) && !other.isOld())
                 .filter(other -> task.spec().allows(other.node) && !other.isOfOtherReplica(task))
-                .filter(other -> !other.isWrittenBy(task) || !other.hasPeerOf(task));
+                .filter(other -> !other.isWrittenBy(task) || other.rivalOf(task).isEmpty());
     }
 
     /// Returns whether a service's task writes to this copy, or a service has its home here.
@@ -136,7 +120,7 @@ public record NodeVolume(String name, Node node, View view) {
                 && driver().filter(Volume.Driver::busy).isPresent();
     }
 
-    /// Returns whether a writer here needs a copy of its own, as the task does.
+    /// Returns whether another replica of the task writes here.
     boolean hasPeerOf(Task task) {
         return writers(task, Kinship.PEER).findAny().isPresent();
     }

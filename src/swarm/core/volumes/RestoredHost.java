@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import swarm.core.model.MoveNote;
 import swarm.core.model.Node;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.SlotRoles;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Volume;
+import swarm.core.slots.DataHomes;
 import swarm.core.slots.SlotAddresses;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
@@ -26,10 +28,6 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         return named.size() == 1 ? Optional.of(named.getFirst()) : Optional.empty();
     }
 
-    public List<String> localVolumes() {
-        return volumes.keySet().stream().filter(name -> volumes.get(name).isPlain()).toList();
-    }
-
     /// Returns the changes that create `self` as the successor of the former node.
     public List<Change> succeed(Node former, Node self, View backup) {
         Node node = successor(former, self);
@@ -37,19 +35,24 @@ public record RestoredHost(String hostname, SortedMap<String, Volume.Driver> vol
         changes.add(new Change.Create(node));
         changes.add(retire(former, self));
         volumes.forEach((name, driver) -> {
-            NodeVolume old = new NodeVolume(name, former, backup);
-            old.stored().map(Change.Delete::of).ifPresent(changes::add);
-            Volume known = old.stored().orElse(Volume.expected(former.id(), name));
-            changes.add(new Change.Create(known.on(node.id()).withDriver(driver)));
+            backup.volume(former.id(), name).map(Change.Delete::of).ifPresent(changes::add);
+            Volume known = new DataHomes(backup).stored(former.id(), name);
+            changes.add(new Change.Create(known.on(node.id()).withDriver(Optional.of(driver))));
         });
         for (SlotRecord home : backup.slotRecordsOn(former.id())) {
-            if (volumes.keySet().containsAll(home.volumes())) {
+            if (volumes.keySet().containsAll(home.volumes()) || hasLeft(home)) {
                 changes.add(new Change.Update(home.withHome(home.service(), node, home.sources())
                         .withAddresses(addresses(home, backup))
                         .withRoles(home.roles().map(RestoredHost::moved))));
             }
         }
         return changes;
+    }
+
+    /// The old copy of a move may have been deleted. The slot then waits for a choice here.
+    private boolean hasLeft(SlotRecord home) {
+        return volumes.keySet().stream().flatMap(name -> MoveNote.Kept.parse(name).stream())
+                .anyMatch(kept -> kept.note().left() && kept.note().slot().equals(home.key()));
     }
 
     private static List<String> addresses(SlotRecord home, View backup) {

@@ -42,7 +42,7 @@ public final class VolumeDrivers {
     static Optional<Problem> difference(Task task, Mount mount, Node node, View view) {
         Optional<Volume.Driver> wanted = wantedDriver(mount);
         Optional<Volume.Driver> actual = new NodeVolume(mount.source(), node, view).driver()
-                .map(driver -> driver.withBusy(false));
+                .map(driver -> driver.withBusy(false).withUnused(false));
         if (wanted.isEmpty() || actual.isEmpty() || wanted.equals(actual)) {
             return Optional.empty();
         }

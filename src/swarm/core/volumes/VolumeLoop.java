@@ -10,10 +10,12 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Volume;
+import swarm.core.slots.DataHomes;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
@@ -31,6 +33,8 @@ public final class VolumeLoop implements ControlLoop {
 
     /// The newest report of each node that is not stored yet. The nodes take turns.
     private final SequencedMap<NodeId, Report> reports = new LinkedHashMap<>();
+    /// The nodes whose stored report may have [NodeNotes] that the store lacks.
+    private final TreeSet<NodeId> listed = new TreeSet<>();
 
     /// Finds the volumes of nodes that were removed under an earlier leader.
     @Override public void onStart(View view, Moment moment) {
@@ -55,16 +59,22 @@ public final class VolumeLoop implements ControlLoop {
     }
 
     @Override public List<Transaction> decide(View view, Moment moment) {
-        if (reports.isEmpty()) {
-            return List.of();
+        List<Change> changes = List.of();
+        if (!listed.isEmpty()) {
+            changes = new NodeNotes(listed.first(), view).recovery();
+            if (changes.isEmpty()) {
+                listed.removeFirst();
+            }
         }
-        Map.Entry<NodeId, Report> next = reports.pollFirstEntry();
-        List<Change> changes = compare(next.getKey(), next.getValue(), view);
+        if (changes.isEmpty() && !reports.isEmpty()) {
+            Map.Entry<NodeId, Report> next = reports.pollFirstEntry();
+            changes = compare(next.getKey(), next.getValue(), view);
+        }
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
     }
 
     @Override public long deadline() {
-        return reports.isEmpty() ? NEVER : 0;
+        return reports.isEmpty() && listed.isEmpty() ? NEVER : 0;
     }
 
     /// Compares the next names, and keeps the rest of the report for a later decision.
@@ -76,23 +86,14 @@ public final class VolumeLoop implements ControlLoop {
                     .filter(_ -> view.node(id).isPresent());
             change(id, name, reported, view).ifPresent(changes::add);
         }
-        Optional<Node> unlisted = view.node(id)
-                .filter(node -> !node.listsVolumes() || RestoreMarks.owesVolumes(node));
-        unlisted.ifPresent(node -> changes.addAll(new LaterMoves(node, view).fromFirstList(
-                names.stream().filter(name -> mayHaveData(name, report)).toList())));
         if (names.size() == CHECKS_MAX) {
             reports.put(id, new Report(report.volumes, names.getLast()));
         } else {
-            unlisted.map(RestoreMarks::onVolumesListed).map(Change.Update::new)
-                    .ifPresent(changes::add);
+            view.node(id).filter(node -> !node.listsVolumes())
+                    .ifPresent(node -> changes.add(new Change.Update(node.withVolumesListed())));
+            listed.add(id);
         }
         return changes;
-    }
-
-    /// Returns whether a node has a local volume to which a task may have written.
-    private static boolean mayHaveData(String name, Report report) {
-        return Optional.ofNullable(report.volumes.get(name))
-                .filter(driver -> driver.isPlain() && !driver.unused()).isPresent();
     }
 
     /// Returns the next names that are reported or stored, in order.
@@ -107,32 +108,27 @@ public final class VolumeLoop implements ControlLoop {
 
     private static Optional<Change> change(NodeId node, String name,
             Optional<Volume.Driver> reported, View view) {
-        Optional<Volume> stored = view.volume(node, name);
-        if (stored.isEmpty()) {
-            return reported.map(driver -> asReported(Volume.expected(node, name), driver, view))
-                    .map(Change.Create::new);
+        DataHomes homes = new DataHomes(view);
+        Volume stored = homes.stored(node, name);
+        boolean keepsNote = stored.lastNote().isPresent() && view.node(node).isPresent()
+                && homes.isRecorded(name);
+        if (reported.isEmpty() && !keepsNote) {
+            return view.volume(node, name).map(Change.Delete::of);
         }
-        Volume volume = stored.get();
-        if (reported.isEmpty()) {
-            return isAwaited(volume, view) ? Optional.empty() : stored.map(Change.Delete::of);
-        }
-        return Optional.of(asReported(volume, reported.get(), view))
-                .filter(next -> !next.equals(volume)).map(Change.Update::new);
+        Volume next = stored.withDriver(reported.map(driver ->
+                driver.withUnused(driver.unused() || isLeftUnused(stored, view))));
+        return Optional.of(next).filter(_ -> !next.equals(stored)).map(Change::put);
     }
 
-    /// The copy of a move is stale unless its slot has arrived, because the move may be undone.
-    private static Volume asReported(Volume volume, Volume.Driver driver, View view) {
-        boolean lacksSlot = driver.unused()
-                && view.slotRecordsWithVolume(volume.name(), volume.node()).isEmpty();
-        return volume.withDriver(driver.withUnused(false)).withStale(volume.stale() || lacksSlot);
-    }
-
-    /// Returns whether the engine has yet to create the volume, for a task or for a moved slot.
-    private static boolean isAwaited(Volume volume, View view) {
-        if (volume.isReported() || view.node(volume.node()).isEmpty()) {
-            return false;
+    /// Returns whether a copy has never had a slot's data. That includes one that an engine has
+    /// just created for a reader or a global service, while the volume was on another node.
+    private static boolean isLeftUnused(Volume copy, View view) {
+        if (copy.isReported()) {
+            return copy.driver().orElseThrow().unused()
+                    && view.slotRecordsWithVolume(copy.name(), copy.node()).isEmpty();
         }
-        return !view.tasksWithVolume(volume.name(), volume.node()).isEmpty()
-                || !view.slotRecordsWithVolume(volume.name(), volume.node()).isEmpty();
+        Optional<NodeVolume> own = view.node(copy.node()).filter(Node::listsVolumes)
+                .map(node -> new NodeVolume(copy.name(), node, view));
+        return own.filter(NodeVolume::isMadeBesideTheData).isPresent();
     }
 }

@@ -28,8 +28,6 @@ import swarm.core.store.Snapshot;
 import swarm.core.store.Store;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
-import swarm.core.volumes.LaterMoves;
-import swarm.core.volumes.RestoreMarks;
 import swarm.core.volumes.RestoredHost;
 import swarm.io.disk.Disk;
 import swarm.io.disk.Seal;
@@ -130,17 +128,10 @@ public record SwarmRestore(SecureRandom random, Instant now, Disk log, Seal seal
                 .filter(id -> backup.node(id).isPresent());
     }
 
-    /// Returns the state of the backup, with this machine as a node; see also `LaterMoves`.
+    /// Returns the state of the backup, with this machine as a node.
     public static View withNode(View backup, NodeState self, RestoredHost host, Instant now) {
-        View admitted = apply(backup, admit(backup, self, host, now), now);
-        View marked = apply(admitted, RestoreMarks.mark(admitted, self.node(), now), now);
-        return apply(marked, new LaterMoves(marked.node(self.node()).orElseThrow(), marked)
-                .fromVolumes(host.localVolumes(), host.hostname()), now);
-    }
-
-    private static View apply(View view, List<Change> changes, Instant now) {
-        return Store.apply(view, view.index() + 1,
-                new Command(now, List.of(Transaction.of(changes)))).view();
+        return Store.apply(backup, backup.index() + 1,
+                new Command(now, List.of(Transaction.of(admit(backup, self, host, now))))).view();
     }
 
     /// A machine that still has its key keeps its settings and its description.

@@ -23,7 +23,7 @@ import swarm.runtime.NodeTimeouts;
 /// How the agent finds the leader, one input at a time: the managers that it dials and asks, and
 /// when.
 class ManagerSessionTest {
-    private final ManagerSession session = new ManagerSession(new Random(1), List::of, 0);
+    private final ManagerSession session = new ManagerSession(new Random(1), 0);
     private final List<AgentOutput> out = new ArrayList<>();
     private long now;
 

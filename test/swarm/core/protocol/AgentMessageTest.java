@@ -102,6 +102,7 @@ class AgentMessageTest {
                 new LogOptions(true, false, true, false, "1", "2", "all", true)),
                 new AgentMessage.ConfirmRoutes("s", 4),
                 new AgentMessage.ProbeHosts("s", List.of(new NodeId("n2"))),
+                new AgentMessage.KeepNotes(List.of("new"), List.of("old")),
                 new AgentMessage.StillRouted("s", List.of(new TaskId("t1"))),
                 new AgentMessage.ServeContainer("stream", "10.0.0.2:2377", "node1"),
                 new AgentMessage.SendVolume("stream", "10.0.0.2:2377", "rows"),

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
 import swarm.core.model.Mount;
 import swarm.core.model.Volume;
 import swarm.core.model.VolumeDevice;
@@ -48,7 +49,8 @@ final class DockerVolumes {
         return Optional.empty();
     }
 
-    static EngineAnswer list(DockerApi api, Timeouts timeouts) throws IOException {
+    static EngineAnswer list(DockerApi api, Timeouts timeouts, EngineCall.ListVolumes call)
+            throws IOException {
         EngineResponse answer = api.call(timeouts, "GET", "/volumes");
         if (answer.status() == 404) {
             return new EngineAnswer.Done();
@@ -63,8 +65,32 @@ final class DockerVolumes {
                 volumes.put(volume.str("Name"), driver(volume));
             }
         }
+        keepNotes(call, volumes, api, timeouts);
         return volumes.isEmpty() ? new EngineAnswer.Volumes(volumes)
                 : withBusy(volumes, api, timeouts);
+    }
+
+    /// A note that cannot be written, as on a full disk, is missing in the list. The older ones
+    /// then stay.
+    private static void keepNotes(EngineCall.ListVolumes call,
+            TreeMap<String, Volume.Driver> volumes, DockerApi api, Timeouts timeouts)
+            throws IOException {
+        for (String name : call.wanted()) {
+            if (!volumes.containsKey(name)) {
+                EngineResponse made =
+                        api.post(timeouts, "/volumes/create", Json.obj().with("Name", name));
+                if (made.status() != 201) {
+                    return;
+                }
+                volumes.put(name, driver(made.json().asObj()));
+            }
+        }
+        for (String name : call.obsolete()) {
+            if (volumes.containsKey(name)
+                    && api.call(timeouts, "DELETE", "/volumes/" + name).status() == 204) {
+                volumes.remove(name);
+            }
+        }
     }
 
     private static EngineAnswer withBusy(TreeMap<String, Volume.Driver> volumes, DockerApi api,

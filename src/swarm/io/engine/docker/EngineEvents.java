@@ -18,9 +18,11 @@ import swarm.runtime.Backoff;
 /// Earlier events are not replayed.
 final class EngineEvents implements Engine.Watch {
     /// The events that change the result of an inspect, the list of volumes, or the holds of
-    /// images. Others, such as the commands of health checks, are not requested.
+    /// images. Others, such as the commands of health checks, are not requested. Engine 20.10
+    /// sends only `prune` for a pruned volume.
     private static final List<String> WANTED = List.of("create", "start", "die", "destroy",
-            "pause", "unpause", "restart", "rename", "oom", "health_status", "tag", "untag");
+            "pause", "unpause", "restart", "rename", "oom", "health_status", "tag", "untag",
+            "prune");
     private static final long RETRY_MIN_MS = 100;
     private static final long RETRY_MAX_MS = 2_000;
 

@@ -62,11 +62,6 @@ final class FetchedVolumes {
         claimed.remove(task);
     }
 
-    /// Returns whether a volume, as the engine describes it, is a whole copy that no task has had.
-    boolean isUnused(Json.Obj volume) {
-        return has(taskOf(volume), WHOLE);
-    }
-
     boolean isPartial(Json.Obj volume) {
         return has(taskOf(volume), PARTIAL);
     }

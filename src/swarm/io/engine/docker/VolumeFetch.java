@@ -16,9 +16,8 @@ import swarm.runtime.Subprocess;
 import swarm.runtime.Time;
 
 /// Gets the data for one task of a move, on a thread of its own. It first looks at what this node
-/// has, and fails before the old task is stopped if that does not fit. A volume with files is used
-/// only if the data has moved there. The others are fetched, and are whole only together, see
-/// [FetchedVolumes].
+/// has, and fails before the old task is stopped if that does not fit. The volumes are whole only
+/// together, see [FetchedVolumes].
 final class VolumeFetch {
     /// The interval of the reports, each of which is a write to the log.
     private static final long REPORT_MS = 2_000;
@@ -115,7 +114,7 @@ final class VolumeFetch {
         for (FetchOrder.Item item : call.copy().volumes()) {
             if (lacks(item)) {
                 lacking.add(item);
-            } else if (isOld(item)) {
+            } else {
                 old.add(item.to());
             }
         }
@@ -139,12 +138,6 @@ final class VolumeFetch {
         }
         throw new IOException(FetchOrder.describe(place) + " is not copied, and " + cause
                 + "; put its files there first, or add --no-copy to move without any data");
-    }
-
-    /// The leader may not have heard of the copy of an undone move yet.
-    private boolean isOld(FetchOrder.Item item) throws IOException {
-        return item.stale()
-                || VolumeHolder.volume(api, item.to()).filter(copies::isUnused).isPresent();
     }
 
     /// Returns whether this node has no files of the user in a volume.

@@ -1,0 +1,270 @@
+package swarm.core.slots;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import swarm.core.model.Generation;
+import swarm.core.model.MoveNote;
+import swarm.core.model.Node;
+import swarm.core.model.NodeId;
+import swarm.core.model.SlotRecord;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.model.Volume;
+import swarm.core.model.VolumeUse;
+import swarm.core.store.View;
+
+/// Answers where local data is and which copies are old, and stores each move of it.
+///
+/// Data is a volume or a path. Its *homes* are the nodes on which slots have written it; replicas
+/// have one each. A move gives the data a new [Generation], and leaves a [MoveNote] with the node
+/// that it has left and with the one that it has reached. A copy is *old* if its newest note names
+/// another home. No task that follows the data starts on an old copy.
+///
+/// Leaves to others: the notes in the engines, which a restore cannot set back
+/// (`core.volumes.NodeNotes`).
+public record DataHomes(View view) {
+    /// Returns the records of the slots that are at home with a volume or a path.
+    public List<SlotRecord> of(String source) {
+        return view.slotRecordsWith(source).stream().filter(home -> !isOld(home.node(), source))
+                .toList();
+    }
+
+    /// Returns whether a node's copy lacks what was written at the data's home.
+    ///
+    /// Without a note, that is an unused copy at which no slot is at home, or one that an earlier
+    /// release has marked. The latter may be the home of a slot that another service has left.
+    public boolean isOld(NodeId node, String subject) {
+        Volume copy = stored(node, subject);
+        if (copy.note().isPresent()) {
+            return copy.note().get().left();
+        }
+        List<SlotRecord> here = view.slotRecordsWithVolume(subject, node);
+        if (here.isEmpty()) {
+            boolean isUnused = copy.driver().filter(Volume.Driver::unused).isPresent();
+            return (copy.stale() || isUnused) && !isShared(copy);
+        }
+        return copy.stale() && !isShared(copy) && view.slotRecordsWith(subject).stream()
+                .anyMatch(other -> !other.node().equals(node)
+                        && !other.service().equals(here.getFirst().service()));
+    }
+
+    public Optional<MoveNote> note(NodeId node, String subject) {
+        return stored(node, subject).lastNote();
+    }
+
+    /// Returns the generation for a task that gets this node; empty if it follows no local data.
+    public Optional<Generation> generationFor(Task task, Node node) {
+        return view.service(task.serviceId())
+                .filter(service -> Storage.of(task, service) == Storage.LOCAL
+                        || !Storage.followedVolumes(task, service).isEmpty())
+                .map(_ -> newest(node.id(), subjects(task, node)));
+    }
+
+    /// Returns whether a task's data has left its node since it was placed there.
+    boolean outdates(Task task) {
+        return task.generation().isPresent() && view.nodeOf(task).stream()
+                .flatMap(node -> notes(node.id(), subjects(task, node)))
+                .anyMatch(note -> note.outdates(task));
+    }
+
+    /// Returns why a task would lack data at its slot's home; empty if all of it is there.
+    public Optional<String> lackAtHome(SlotState slot, Task task) {
+        return slot.home(task).flatMap(view::node).stream().flatMap(home -> subjects(task, home)
+                .stream().flatMap(subject -> lackAtHome(slot, task, subject).stream())).findFirst();
+    }
+
+    /// The same for one subject. A volume that the slot has had, or that the operator has chosen,
+    /// is not looked for elsewhere.
+    public Optional<String> lackAtHome(SlotState slot, Task task, String subject) {
+        NodeId home = slot.record().node();
+        if (hasLeft(home, subject, slot.record().sources())) {
+            return note(home, subject).map(MoveNote::cause);
+        }
+        boolean wasMounted = slot.last().stream().flatMap(last -> VolumeUse.of(last).stream())
+                .anyMatch(use -> use.name().equals(subject));
+        boolean isSettled = wasMounted || slot.roles().home().moved();
+        return VolumeUse.of(task).stream().filter(use -> use.name().equals(subject) && !isSettled)
+                .flatMap(use -> missed(task, use, node -> node.id().equals(home)).stream())
+                .map(other -> "it lacks volume " + subject + ", which is on " + other.hostname())
+                .findFirst();
+    }
+
+    /// A copy that is only read may be unused, and still be all that its task has ever had.
+    private boolean hasLeft(NodeId node, String subject, List<String> written) {
+        return isOld(node, subject)
+                && (written.contains(subject) || stored(node, subject).note().isPresent());
+    }
+
+    /// Returns the home of another service whose volume a task would miss on the `offered` nodes.
+    public Optional<SlotRecord> missed(Task task, VolumeUse use, Predicate<Node> offered) {
+        List<SlotRecord> homes = of(use.name());
+        if (homes.stream().anyMatch(home -> view.node(home.node()).filter(offered).isPresent())) {
+            return Optional.empty();
+        }
+        return homes.stream().filter(home -> !home.serviceName().equals(task.serviceName()))
+                .filter(home -> isLocal(task, home.node(), use.name()))
+                .filter(home -> !isKeptApart(task, use, home)).findFirst();
+    }
+
+    /// Returns whether a constraint gives a task other files on purpose: as a member of a cluster,
+    /// or on a node that has the volume.
+    private boolean isKeptApart(Task task, VolumeUse use, SlotRecord home) {
+        if (view.node(home.node()).filter(node -> !task.spec().allows(node)).isEmpty()) {
+            return false;
+        }
+        boolean isMember = !use.follows(task) && hasService(home);
+        return isMember || view.nodesWithVolume(use.name()).stream().filter(task.spec()::allows)
+                .anyMatch(node -> hasCurrent(node.id(), use.name()));
+    }
+
+    /// Returns whether a node reports a volume that is not old.
+    public boolean hasCurrent(NodeId node, String volume) {
+        return stored(node, volume).isReported() && !isOld(node, volume);
+    }
+
+    /// Returns the last home at which the same slot of a removed service has written one of a
+    /// task's paths. Running services do not count, because many only read their settings there.
+    public Optional<SlotRecord> ofRemovedService(Task task) {
+        List<String> paths =
+                task.spec().dataSources().stream().filter(name -> name.startsWith("/")).toList();
+        boolean hasTemplate = paths.stream().anyMatch(path -> path.contains("{{"));
+        Stream<SlotRecord> records = hasTemplate ? view.slotRecords().stream()
+                : paths.stream().flatMap(path -> view.slotRecordsWith(path).stream());
+        return records.filter(home -> !hasService(home) && hasPathOf(task, home))
+                .max(Comparator.comparingLong(home -> home.version().index()));
+    }
+
+    private boolean hasPathOf(Task task, SlotRecord home) {
+        return view.node(home.node()).filter(task.spec()::allows)
+                .filter(_ -> home.slot() == task.slot()).stream()
+                .flatMap(node -> SlotRecord.sources(task, node).stream())
+                .filter(source -> source.startsWith("/") && home.sources().contains(source))
+                .anyMatch(path -> !isOld(home.node(), path));
+    }
+
+    /// Returns the records to store when a slot gets the home `to`. An old copy there is the data
+    /// from now on. Unless the slot `takesData`, other slots at its old home keep their volumes.
+    public List<Volume> onNewHome(SlotState slot, Task task, Node to, boolean takesData) {
+        SlotRecord before = slot.record();
+        List<String> left = new ArrayList<>();
+        List<String> chosen = slot.storage(task) == Storage.LOCAL ? SlotRecord.sources(task, to)
+                : subjects(task, to);
+        List<String> reached = new ArrayList<>(subjects(task, to).stream()
+                .filter(subject -> hasLeft(to.id(), subject, chosen)).toList());
+        if (slot.home(task).filter(home -> !home.equals(to.id())).isPresent()
+                && !before.lacksVolumesOf(task)) {
+            List<String> staying = before.sources().stream()
+                    .filter(source -> stays(source, before, task, takesData)).toList();
+            Stream.concat(Stream.of(before.key()), before.sources().stream())
+                    .filter(subject -> !staying.contains(subject)).forEach(left::add);
+            Stream.concat(Stream.of(before.key()), SlotRecord.sources(task, to).stream())
+                    .filter(subject -> !staying.contains(subject)).forEach(reached::add);
+        }
+        long epoch = view.cluster().orElseThrow().epoch().number();
+        Generation now = new Generation(epoch, view.index());
+        Generation next = newest(to.id(), reached).next(newest(before.node(), left).next(now));
+        String host = to.description().hostname();
+        String key = SlotRecord.key(task);
+        MoveNote leaves = new MoveNote(true, key, host, next);
+        List<Volume> records = new ArrayList<>(noted(before.node(), left, leaves));
+        records.addAll(noted(to.id(), reached, new MoveNote(false, key, host, next)));
+        for (VolumeUse use : VolumeUse.of(task)) {
+            earlyReaders(task, use, to)
+                    .forEach(node -> records.add(stored(node.id(), use.name()).withNote(leaves)));
+        }
+        return records;
+    }
+
+    /// Returns the nodes on which tasks have read a volume before its first writer came, and which
+    /// that writer may not have. The readers then follow it.
+    private Stream<Node> earlyReaders(Task writer, VolumeUse use, Node home) {
+        if (!use.writes() || !view.slotRecordsWith(use.name()).isEmpty()) {
+            return Stream.empty();
+        }
+        Predicate<Task> follows = task -> task.generation().isPresent() && task.spec().allows(home)
+                && VolumeUse.of(task).equals(List.of(new VolumeUse(use.name(), false)));
+        return view.nodesWithVolume(use.name()).stream()
+                .filter(node -> !writer.spec().allows(node) && !node.equals(home))
+                .filter(node -> isLocal(writer, node.id(), use.name()))
+                .filter(node -> view.tasksWithVolume(use.name(), node.id()).stream()
+                        .anyMatch(follows));
+    }
+
+    /// A path is never taken along, because other services may only read their settings there.
+    private boolean stays(String source, SlotRecord home, Task task, boolean takesData) {
+        boolean isMounted = view.node(home.node())
+                .map(node -> SlotRecord.sources(task, node).contains(source)).orElse(true);
+        if (!isMounted || !isLocal(task, home.node(), source)) {
+            return true;
+        }
+        return (!takesData || source.startsWith("/")) && hasOtherSlot(home.node(), source, home);
+    }
+
+    /// Returns whether a slot of an existing service has its home with the data of `own`.
+    boolean hasOtherSlot(NodeId node, String source, SlotRecord own) {
+        return view.slotRecordsWithVolume(source, node).stream()
+                .anyMatch(other -> !other.key().equals(own.key()) && hasService(other));
+    }
+
+    private List<Volume> noted(NodeId node, List<String> subjects, MoveNote note) {
+        return subjects.stream().distinct().filter(_ -> view.node(node).isPresent())
+                .map(subject -> stored(node, subject).withNote(note)).toList();
+    }
+
+    /// Returns whether a node that is up has yet to keep the note that a slot has left it.
+    boolean awaitsNote(SlotRecord slot) {
+        return view.nodesWithVolume(slot.key()).stream()
+                .filter(node -> node.reports() && node.listsVolumes())
+                .filter(node -> isOld(node.id(), slot.key()))
+                .anyMatch(node -> noteName(stored(node.id(), slot.key()))
+                        .flatMap(name -> view.volume(node.id(), name)).isEmpty());
+    }
+
+    /// Returns the name under which an engine keeps the note of a record.
+    public Optional<String> noteName(Volume subject) {
+        return subject.lastNote().map(note ->
+                MoveNote.Kept.of(subject, note, view.cluster().orElseThrow().id()).name());
+    }
+
+    /// Returns whether a slot's record needs the notes about a subject, also without its volume.
+    public boolean isRecorded(String subject) {
+        return !view.slotRecordsWith(subject).isEmpty()
+                || view.slotRecord(subject).flatMap(SlotRecord::home).isPresent();
+    }
+
+    /// Returns whether a task's volume or path on a node has files that other nodes cannot reach.
+    boolean isLocal(Task task, NodeId node, String source) {
+        return !isShared(stored(node, source))
+                && !new Shares(task, view).sources(node).contains(source);
+    }
+
+    /// Returns the record of a subject on a node, or a new one.
+    public Volume stored(NodeId node, String subject) {
+        return view.volume(node, subject).orElseGet(() -> Volume.expected(node, subject));
+    }
+
+    public Generation newest(NodeId node, List<String> subjects) {
+        return notes(node, subjects).map(MoveNote::generation).max(Comparator.naturalOrder())
+                .orElse(Generation.FIRST);
+    }
+
+    private Stream<MoveNote> notes(NodeId node, List<String> subjects) {
+        return subjects.stream().flatMap(subject -> note(node, subject).stream());
+    }
+
+    public static List<String> subjects(Task task, Node node) {
+        return MoveNote.subjects(task, node.id(), node.description().hostname());
+    }
+
+    private boolean hasService(SlotRecord home) {
+        return view.serviceNamed(home.serviceName()).isPresent();
+    }
+
+    private static boolean isShared(Volume copy) {
+        return copy.driver().filter(Volume.Driver::shared).isPresent();
+    }
+}
