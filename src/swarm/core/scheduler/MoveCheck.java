@@ -73,10 +73,11 @@ public final class MoveCheck {
         return otherNode(node -> !node.equals(present) && !hasOtherReplica(node));
     }
 
-    /// The slot would start on that replica's files, and not on its own.
-    private boolean hasOtherReplica(NodeId node) {
+    /// Returns whether the slot would start on another replica's files there, and not on its own.
+    public boolean hasOtherReplica(NodeId node) {
         return slot.record().volumes().stream()
                 .flatMap(volume -> slot.view().slotRecordsWithVolume(volume, node).stream())
+                .filter(home -> !home.key().equals(slot.record().key()))
                 .anyMatch(home -> home.serviceName().equals(slot.record().serviceName()));
     }
 

@@ -1,6 +1,5 @@
 package swarm.core.slots;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,15 +16,15 @@ import swarm.core.model.Volume;
 import swarm.core.model.VolumeUse;
 import swarm.core.store.View;
 
-/// Answers where local data is and which copies are old, and stores each move of it.
+/// Answers where local data is and which copies are old.
 ///
 /// Data is a volume or a path. Its *homes* are the nodes on which slots have written it; replicas
 /// have one each. A move gives the data a new [Generation], and leaves a [MoveNote] with the node
 /// that it has left and with the one that it has reached. A copy is *old* if its newest note names
 /// another home. No task that follows the data starts on an old copy.
 ///
-/// Leaves to others: the notes in the engines, which a restore cannot set back
-/// (`core.volumes.NodeNotes`).
+/// Leaves to others: writing the notes ([NewHome]), and their copies in the engines, which a
+/// restore cannot set back (`core.volumes.NodeNotes`).
 public record DataHomes(View view) {
     /// Returns the records of the slots that are at home with a volume or a path.
     public List<SlotRecord> of(String source) {
@@ -94,7 +93,7 @@ public record DataHomes(View view) {
     }
 
     /// A copy that is only read may be unused, and still be all that its task has ever had.
-    private boolean hasLeft(NodeId node, String subject, List<String> written) {
+    boolean hasLeft(NodeId node, String subject, List<String> written) {
         return isOld(node, subject)
                 && (written.contains(subject) || stored(node, subject).note().isPresent());
     }
@@ -139,80 +138,10 @@ public record DataHomes(View view) {
     }
 
     private boolean hasPathOf(Task task, SlotRecord home) {
-        return view.node(home.node()).filter(task.spec()::allows)
-                .filter(_ -> home.slot() == task.slot()).stream()
-                .flatMap(node -> SlotRecord.sources(task, node).stream())
-                .filter(source -> source.startsWith("/") && home.sources().contains(source))
-                .anyMatch(path -> !isOld(home.node(), path));
-    }
-
-    /// Returns the records to store when a slot gets the home `to`. An old copy there is the data
-    /// from now on. Unless the slot `takesData`, other slots at its old home keep their volumes.
-    public List<Volume> onNewHome(SlotState slot, Task task, Node to, boolean takesData) {
-        SlotRecord before = slot.record();
-        List<String> left = new ArrayList<>();
-        List<String> chosen = slot.storage(task) == Storage.LOCAL ? SlotRecord.sources(task, to)
-                : subjects(task, to);
-        List<String> reached = new ArrayList<>(subjects(task, to).stream()
-                .filter(subject -> hasLeft(to.id(), subject, chosen)).toList());
-        if (slot.home(task).filter(home -> !home.equals(to.id())).isPresent()
-                && !before.lacksVolumesOf(task)) {
-            List<String> staying = before.sources().stream()
-                    .filter(source -> stays(source, before, task, takesData)).toList();
-            Stream.concat(Stream.of(before.key()), before.sources().stream())
-                    .filter(subject -> !staying.contains(subject)).forEach(left::add);
-            Stream.concat(Stream.of(before.key()), SlotRecord.sources(task, to).stream())
-                    .filter(subject -> !staying.contains(subject)).forEach(reached::add);
-        }
-        long epoch = view.cluster().orElseThrow().epoch().number();
-        Generation now = new Generation(epoch, view.index());
-        Generation next = newest(to.id(), reached).next(newest(before.node(), left).next(now));
-        String host = to.description().hostname();
-        String key = SlotRecord.key(task);
-        MoveNote leaves = new MoveNote(true, key, host, next);
-        List<Volume> records = new ArrayList<>(noted(before.node(), left, leaves));
-        records.addAll(noted(to.id(), reached, new MoveNote(false, key, host, next)));
-        for (VolumeUse use : VolumeUse.of(task)) {
-            earlyReaders(task, use, to)
-                    .forEach(node -> records.add(stored(node.id(), use.name()).withNote(leaves)));
-        }
-        return records;
-    }
-
-    /// Returns the nodes on which tasks have read a volume before its first writer came, and which
-    /// that writer may not have. The readers then follow it.
-    private Stream<Node> earlyReaders(Task writer, VolumeUse use, Node home) {
-        if (!use.writes() || !view.slotRecordsWith(use.name()).isEmpty()) {
-            return Stream.empty();
-        }
-        Predicate<Task> follows = task -> task.generation().isPresent() && task.spec().allows(home)
-                && VolumeUse.of(task).equals(List.of(new VolumeUse(use.name(), false)));
-        return view.nodesWithVolume(use.name()).stream()
-                .filter(node -> !writer.spec().allows(node) && !node.equals(home))
-                .filter(node -> isLocal(writer, node.id(), use.name()))
-                .filter(node -> view.tasksWithVolume(use.name(), node.id()).stream()
-                        .anyMatch(follows));
-    }
-
-    /// A path is never taken along, because other services may only read their settings there.
-    private boolean stays(String source, SlotRecord home, Task task, boolean takesData) {
-        boolean isMounted = view.node(home.node())
-                .map(node -> SlotRecord.sources(task, node).contains(source)).orElse(true);
-        if (!isMounted || !isLocal(task, home.node(), source)) {
-            return true;
-        }
-        return (!takesData || source.startsWith("/")) && hasOtherSlot(home.node(), source, home);
-    }
-
-    /// Returns whether a slot of an existing service has its home with the data of `own`.
-    boolean hasOtherSlot(NodeId node, String source, SlotRecord own) {
-        return view.slotRecordsWithVolume(source, node).stream()
-                .anyMatch(other -> !other.key().equals(own.key()) && hasService(other));
-    }
-
-    private List<Volume> noted(NodeId node, List<String> subjects, MoveNote note) {
-        return subjects.stream().distinct().filter(_ -> view.node(node).isPresent())
-                .map(subject -> stored(node, subject).withNote(note)).toList();
+        List<String> written = view.node(home.node()).filter(task.spec()::allows)
+                .map(node -> SlotRecord.sources(task, node)).orElse(List.of());
+        return home.slot() == task.slot() && home.paths().stream()
+                .anyMatch(path -> written.contains(path) && !isOld(home.node(), path));
     }
 
     /// Returns whether a node that is up has yet to keep the note that a slot has left it.
@@ -260,7 +189,7 @@ public record DataHomes(View view) {
         return MoveNote.subjects(task, node.id(), node.description().hostname());
     }
 
-    private boolean hasService(SlotRecord home) {
+    boolean hasService(SlotRecord home) {
         return view.serviceNamed(home.serviceName()).isPresent();
     }
 

@@ -87,7 +87,10 @@ public record NodeNotes(NodeId node, View view) {
     private Optional<NodeId> formerHome(MoveNote note, String subject) {
         Epoch epoch = view.cluster().orElseThrow().epoch();
         boolean precedesRestore = epoch.isForced() && note.generation().epoch() < epoch.number();
-        return view.slotRecord(note.slot()).filter(_ -> precedesRestore && !note.left())
+        if (!precedesRestore || note.left()) {
+            return Optional.empty();
+        }
+        return view.slotRecord(note.slot())
                 .filter(slot -> slot.key().equals(subject) || slot.sources().contains(subject))
                 .flatMap(slot -> view.node(slot.node())).map(Node::id)
                 .filter(home -> !home.equals(node) && isNewerThanRecord(note, home, subject));
