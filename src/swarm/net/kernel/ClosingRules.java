@@ -10,7 +10,7 @@ import swarm.core.routes.RouteTables;
 /// `mangle PREROUTING`, where a packet still has its published port, and no rule of the engine
 /// comes first. They only drop or return. This host, its containers and the tunnel pass.
 final class ClosingRules {
-    private static final String ENTRY = PortRules.OWNER + "-CLOSE";
+    static final String ENTRY = PortRules.OWNER + "-CLOSE";
     private static final String PORTS = ENTRY + "-PORTS";
     private static final String NEW_TO_HOST =
             "-m conntrack --ctstate NEW -m addrtype --dst-type LOCAL";
@@ -56,7 +56,8 @@ final class ClosingRules {
         List<String> lines = new ArrayList<>();
         for (Decision.Branch branch : decision.branches()) {
             String action = branch.then().branches().isEmpty() ? "-j " : "-g ";
-            lines.add(protocol + branch.test().match() + action + target(protocol, branch.then()));
+            lines.add(protocol + SetCopies.inCopies(branch.test().match()) + action
+                    + target(protocol, branch.then()));
         }
         if (decision.drops()) {
             lines.add("-j DROP");

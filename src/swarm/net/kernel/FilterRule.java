@@ -25,10 +25,8 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
     private static final List<String> DECIDED = List.of("-m", "--comment", "--ctorigdstport",
             "--ctorigdst", "--ctdir", "--ctstate", "--state", "--tcp-flags", "--dst-type",
             "--ctproto");
-    /// The traits that say who a client is, and not how it behaves: by its address, or by a set of
-    /// addresses in the kernel.
-    private static final List<String> ADDRESS = List.of("-s", "--src-range");
-    private static final List<String> SET = List.of("--match-set", "--source-country");
+    /// The traits that say who a client is, and not how it behaves.
+    private static final List<String> SOURCE = List.of("-s", "--src-range", "--match-set");
 
     record Option(boolean negated, String name, String value) {
         boolean isTrait() {
@@ -36,15 +34,7 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
         }
 
         boolean isSource() {
-            return isAddress() || isSet();
-        }
-
-        boolean isAddress() {
-            return ADDRESS.contains(name);
-        }
-
-        boolean isSet() {
-            return SET.contains(name);
+            return SOURCE.contains(name);
         }
 
         /// Whether a client with that trait has this one. Negations are ignored.

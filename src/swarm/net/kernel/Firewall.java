@@ -22,6 +22,7 @@ final class Firewall {
 
     private final Iptables iptables;
     private final Consumer<String> onDamage;
+    private final SetCopies sets = new SetCopies();
     /// What was written last, by owner. It only tells a repair from a change, for the log.
     private final TreeMap<String, Ruleset> written = new TreeMap<>();
     /// What the kernel has, by owner; empty if it has to be read.
@@ -51,7 +52,7 @@ final class Firewall {
 
     /// Returns the harm of rules that iptables cannot list; empty if there is none.
     Optional<Problem> problem() {
-        return iptables.problem().or(this::bypass);
+        return iptables.problem().or(this::bypass).or(sets::problem);
     }
 
     /// Docker 20.10 puts the rules of a new network first, and then DOCKER-USER before them. It
@@ -89,6 +90,7 @@ final class Firewall {
     void onSaved(Subprocess.Result result) throws IOException {
         String saved = iptables.complete(result);
         known = Optional.of(Ruleset.parse(saved));
+        sets.onListed(saved);
         user = new UserRules(saved, Iptables::listIpv6);
         List<String> chain = saved.lines().dropWhile(line -> !line.equals("*filter"))
                 .takeWhile(line -> !line.equals("COMMIT"))
@@ -159,8 +161,11 @@ final class Firewall {
         }
         written.keySet().removeAll(wanted.keySet());
         forget();
-        Subprocess.Result done = iptables.restore(changes);
+        Subprocess.Result done = iptables.restore(sets.prepare(changes));
         if (done.succeeded()) {
+            if (changes.contains(ClosingRules.ENTRY)) {
+                sets.destroyUnused();
+            }
             if (usesPosition) {
                 checkPosition();
             }

@@ -8,13 +8,12 @@ import swarm.net.kernel.FilterRule.Option;
 ///
 /// @param mayMatch   false if the rule is for other packets
 /// @param test       the conditions that the kernel can test before it translates the packet
-/// @param isComplete false if the rule has further conditions, such as a set, a rate or a mark
+/// @param isComplete false if the rule has further conditions, such as a rate or a mark
 record RuleCopy(boolean mayMatch, FilterRule test, boolean isComplete) {
-    /// These read only the packet, so a second test changes no counter. None refers to an object in
-    /// the kernel, such as an ipset or a country's addresses: a copy would keep that in use, and
-    /// the operator could not replace it.
+    /// These read only the packet, so a second test changes no counter.
     private static final List<String> COPIED = List.of("-i", "-s", "--src-range", "--src-type",
-            "--sport", "--sports", "--mac-source", "--ctorigsrc", "--ctorigdst");
+            "--sport", "--sports", "--mac-source", "--source-country", "--ctorigsrc",
+            "--ctorigdst");
     /// The modules that test something even without an option.
     private static final List<String> BARE_MODULES = List.of("socket", "rpfilter");
 
@@ -41,7 +40,11 @@ record RuleCopy(boolean mayMatch, FilterRule test, boolean isComplete) {
     }
 
     private static boolean isCopied(Option option, FirstPacket packet) {
-        return option.name().equals("-d") ? !packet.isForwarded() : COPIED.contains(option.name());
+        return switch (option.name()) {
+            case "-d" -> !packet.isForwarded();
+            case "--match-set" -> option.value().endsWith(" src");
+            case String name -> COPIED.contains(name);
+        };
     }
 
     /// A rule that names the swarm's devices or addresses was not written for Docker's packet. One

@@ -136,24 +136,8 @@ public final class UserRules {
 
     /// Returns a stranger, and the clients that DOCKER-USER names.
     private List<Client> clients() {
-        return withOthers(user.rules().map(FilterRule::traits)).stream().map(this::client).toList();
-    }
-
-    /// Returns a stranger, the `named` clients, and the members of their sets at each address that
-    /// a rule names. The daemon copies no rule for a set, so its copy may admit such a member.
-    private List<List<FilterRule.Option>> withOthers(Stream<List<FilterRule.Option>> named) {
-        List<List<FilterRule.Option>> clients =
-                Stream.concat(Stream.of(STRANGER), named).distinct().limit(CLIENTS_MAX).toList();
-        Stream<List<FilterRule.Option>> members = clients.stream()
-                .filter(traits -> traits.stream().anyMatch(FilterRule.Option::isSet))
-                .flatMap(traits -> addresses().map(address ->
-                        Stream.concat(traits.stream(), Stream.of(address)).toList()));
-        return Stream.concat(clients.stream(), members.limit(CLIENTS_MAX)).toList();
-    }
-
-    private Stream<FilterRule.Option> addresses() {
-        return Stream.concat(user.rules(), input.rules()).flatMap(rule -> rule.traits().stream())
-                .filter(FilterRule.Option::isAddress).distinct();
+        return Stream.concat(Stream.of(STRANGER), user.rules().map(FilterRule::traits)).distinct()
+                .limit(CLIENTS_MAX).map(this::client).toList();
     }
 
     private Client client(List<FilterRule.Option> traits) {
@@ -168,7 +152,7 @@ public final class UserRules {
                 .filter(rule -> rule.namesPorts() && packets.stream().anyMatch(rule::matches))
                 .flatMap(input::withTarget).map(FilterRule::traits)
                 .filter(traits -> traits.stream().allMatch(FilterRule.Option::isSource));
-        return withOthers(named);
+        return Stream.concat(Stream.of(STRANGER), named).distinct().limit(CLIENTS_MAX).toList();
     }
 
     private Optional<Fault> notEntered(Client client, PortPath path) {

@@ -90,13 +90,13 @@ class PortDecisionsTest {
                 -A SWARM-NODE-CLOSE -i swarm0 -j RETURN
                 -A SWARM-NODE-CLOSE -i docker0 -j RETURN
                 -A SWARM-NODE-CLOSE -g SWARM-NODE-CLOSE-PORTS
-                -A SWARM-NODE-CLOSE-0 -p tcp -s 192.0.2.0/24 -j RETURN
+                -A SWARM-NODE-CLOSE-0 -p tcp -m set --match-set swarm-21ee7069 src -j RETURN
                 -A SWARM-NODE-CLOSE-0 -p tcp -i eth0 -j DROP
                 -A SWARM-NODE-CLOSE-PORTS -p tcp --dport 8080 -j SWARM-NODE-CLOSE-0
                 -I PREROUTING -m conntrack --ctstate NEW -m addrtype --dst-type LOCAL \
                 -j SWARM-NODE-CLOSE
                 COMMIT
-                """, written("-A DOCKER-USER -s 192.0.2.0/24 -j ACCEPT\n" + DENY));
+                """, written("-A DOCKER-USER -m set --match-set friends src -j ACCEPT\n" + DENY));
     }
 
     @Test void rulesThatHaveTheirEffectGetNoCopy() {
@@ -149,8 +149,7 @@ class PortDecisionsTest {
 
     @Test void ruleThatCannotBeCopiedAdmitsItsClients() {
         for (String match : List.of("-m mark --mark 0x1", "-m limit --limit 5/sec", "-m socket",
-                "-o swarm0", "-d 240.0.0.0/8", "-m set --match-set tasks dst",
-                "-m set --match-set friends src", "-m geoip --source-country NL")) {
+                "-o swarm0", "-d 240.0.0.0/8", "-m set --match-set tasks dst")) {
             assertEquals(List.of(STRANGER), dropped(
                     "-A DOCKER-USER -s 192.0.2.0/24 " + match + " -j ACCEPT\n" + DENY), match);
             assertEquals(List.of(), dropped(DENY.replace("-j", match + " -j")), match);

@@ -1,16 +1,10 @@
 package swarm.net.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
 
@@ -96,34 +90,6 @@ class UserRulesTest {
                 -A DOCKER-USER -p udp -m udp --dport 8080 -j mine
                 -A mine -s 192.0.2.0/24 -j RETURN
                 -A mine -j DROP"""));
-    }
-
-    /// The daemon copies no rule with a set, because that would keep the set in use.
-    @ParameterizedTest @ValueSource(strings = {
-            "-A DOCKER-USER PORT -m set ! --match-set office src -j DROP",
-            "-A DOCKER-USER PORT -m set --match-set banned src -j DROP",
-            "-A DOCKER-USER -m set --match-set office src -j RETURN;-A DOCKER-USER PORT -j DROP",
-            "-A DOCKER-USER PORT -m set --match-set banned src -j DROP;"
-                    + "-A DOCKER-USER ! -s 192.0.2.0/24 PORT -j DROP",
-            "-A INPUT PORT -m set ! --match-set office src -j DROP",
-            "-A INPUT PORT -m set --match-set banned src -j DROP",
-            "-A INPUT PORT -m geoip --source-country NL -j DROP",
-            "-A INPUT -m set --match-set office src -j ACCEPT;-A INPUT PORT -j DROP",
-            "-A INPUT PORT -m set --match-set banned src -j DROP;"
-                    + "-A INPUT -s 192.0.2.0/24 PORT -j ACCEPT;-A INPUT PORT -j DROP",
-            "-A INPUT PORT -m set --match-set banned src -j DROP;"
-                    + "-A DOCKER-USER ! -s 192.0.2.0/24 PORT -j DROP"})
-    void portThatASetLeavesOpenIsNamedUntilItsRuleIsCorrected(String written) {
-        String rules = written.replace("PORT", "-p tcp -m tcp --dport 8080").replace(';', '\n');
-        assertTrue(problem(rules).contains("does not close published port 8080/tcp"));
-        List<String> corrected = new ArrayList<>(rules.lines().toList());
-        Matcher insertion = Pattern.compile("-I DOCKER-USER (\\d )?([^;]*)")
-                .matcher(command(problem(rules)));
-        while (insertion.find()) {
-            int position = insertion.group(1) == null ? 1 : insertion.group(1).charAt(0) - '0';
-            corrected.add(position - 1, "-A DOCKER-USER " + insertion.group(2));
-        }
-        assertEquals("", problem(String.join("\n", corrected)));
     }
 
     @Test void rulesOfUfwDockerAreNamedUntilEachPortHasARuleOfItsOwn() {
