@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import swarm.cli.command.CommandException;
 import swarm.cli.command.Environment;
+import swarm.core.api.ApiResponse;
 import swarm.core.model.MountTable;
 import swarm.core.model.Node;
 import swarm.core.model.SlotRecord;
@@ -154,6 +155,14 @@ class RunCommandTest {
         run(125, "db dump");
         assertTrue(world.err.toString().contains("/srv is not mounted on b"), world.err::toString);
         site.type("service update -d --label-add swarm.data=pinned db");
+        run(0, "db dump");
+    }
+
+    @Test void commandRunsBesideAManagerThatCannotTellMissingShares() {
+        site.create("db", "--mount type=bind,src=/srv,dst=/rows");
+        String service = site.leader.view.serviceNamed("db").orElseThrow().key();
+        site.swarm.fixed.put("GET /v1.41/services/" + service + "/missing-shares",
+                ApiResponse.error(404, "page not found"));
         run(0, "db dump");
     }
 
