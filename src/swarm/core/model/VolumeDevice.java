@@ -22,7 +22,7 @@ public record VolumeDevice(String type, String server, String device) {
     /// Reads a driver's options. The spellings of one device give equal results.
     public static VolumeDevice of(SortedMap<String, String> options) {
         List<String> flags = List.of(options.getOrDefault("o", "").split(","));
-        String device = options.getOrDefault("device", "").replaceFirst("(?<=.)/+$", "");
+        String device = options.getOrDefault("device", "").replaceAll("(?<=.)/\\.?(?=/|$)", "");
         if (flags.contains("bind") || flags.contains("rbind")) {
             return new VolumeDevice("bind", "", device);
         }

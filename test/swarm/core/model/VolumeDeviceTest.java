@@ -25,6 +25,7 @@ final class VolumeDeviceTest {
             type=cifs device=//a/x         | type=cifs device=//b/x                    | device
             type=ext4 device=/dev/sdb      | type=xfs device=/dev/sdb                  | type
             type=none o=bind device=/a/    | type=bind o=rw,bind device=/a             | ''
+            type=none o=bind device=/x/a   | type=none o=bind device=/x//a/.           | ''
             type=nfs o=addr=a device=:/x   | type=nfs4 o=soft,addr=a device=a:/x/      | ''
             type=cifs o=pass=1 device=//a  | type=cifs o=pass=2 device=//a             | ''
             type=tmpfs device=tmpfs        | type=tmpfs device=none o=size=1m          | ''
