@@ -256,6 +256,16 @@ class MoveDataTest {
                 .map(FetchOrder.Item::to).toList());
     }
 
+    @Test void readerComesOnlyWhenTheDataHasArrived() {
+        site.create("web", ROWS + ",ro");
+        site.type("node update --availability drain a");
+        Task task = begin();
+        assertEquals(List.of(task.id()), leader.view.tasksWithVolume("rows", site.swarm.id("b"))
+                .stream().map(Task::id).toList());
+        site.pass(10);
+        assertEquals("b b", site.hosts("db") + " " + site.hosts("web"));
+    }
+
     @Test void oldCopyIsNotMoved() {
         leaveWorkerBehind();
         assertNeedsNoCopy("worker.1", "c", "nothing can be copied from a");

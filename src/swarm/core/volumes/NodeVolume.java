@@ -61,6 +61,13 @@ public record NodeVolume(String name, Node node, View view) {
         return new DataHomes(view).isOld(node.id(), name);
     }
 
+    /// Returns whether a move is bringing the data here, and may still be undone.
+    boolean isBeingFetched() {
+        return homes().findAny().isEmpty()
+                && tasks().anyMatch(task -> task.wanted() && task.copy().isPresent()
+                        && !task.mayStart());
+    }
+
     /// Returns whether only tasks without a home mount this copy, and the volume is elsewhere too.
     boolean isMadeBesideTheData() {
         return tasks().findAny().isPresent() && !isOfSlot() && all(name, view).stream()
