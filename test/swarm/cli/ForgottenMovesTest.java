@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import swarm.core.model.Task;
 import swarm.core.model.Volume;
+import swarm.core.slots.DataHomes;
 import swarm.core.store.Change;
 import swarm.core.store.View;
 
@@ -80,6 +81,27 @@ final class ForgottenMovesTest {
         assertEquals("c", site.hosts("db1"));
         site.silent.clear();
         assertWaits(site, "b");
+    }
+
+    @Test void hostThatJoinsAsANewNodeBringsItsNotesWhileItsFormerNodeSeemsReady() {
+        VolumeSite site = withDatabase();
+        site.type("service move db1.1 b");
+        site.silent.add(site.swarm.id("c"));
+        site.join("again", "c");
+        site.giveEngine("c", "again");
+        site.pass(5);
+        assertTrue(new DataHomes(site.leader.view).isOld(site.swarm.id("again"), "rows"));
+    }
+
+    @Test void nodesOnOneEngineDoNotDeleteEachOthersNotes() {
+        VolumeSite site = withDatabase();
+        List.of("a", "b").forEach(host -> site.giveEngine("c", host));
+        site.type("service move --no-copy db1.1 b");
+        long index = site.leader.view.index();
+        site.pass(10);
+        assertEquals(index, site.leader.view.index());
+        assertEquals(4, site.notes("c").size());
+        assertEquals("b", site.hosts("db1"));
     }
 
     @Test void slotThatHasComeBackRuns() {

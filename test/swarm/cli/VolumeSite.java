@@ -59,6 +59,11 @@ final class VolumeSite {
         engines.put(swarm.id(alias), new TreeMap<>());
     }
 
+    /// Lets a node report the volumes and notes of a host's engine.
+    void giveEngine(String host, String alias) {
+        engines.put(swarm.id(alias), engines.get(swarm.id(host)));
+    }
+
     /// Creates a service. Its image is its name without digits.
     void create(String name, String flags) {
         run(name, flags + " " + name.replaceAll("\\d", ""));

@@ -37,20 +37,20 @@ public record MoveNote(boolean left, String slot, String hostname, Generation ge
     }
 
     /// A note in an engine, where it outlives the state directory and the log. It is the name of an
-    /// empty volume: `swarm.left.db.1.node2.EPOCH-INDEX-CHECKSUM-KEEPER-CLUSTER`.
+    /// empty volume: `swarm.left.db.1.node2.EPOCH-INDEX-CHECKSUM-CLUSTER`.
     ///
-    /// `checksum` is that of the subject, which may not fit into a name. `keeper` and `cluster`
-    /// tell the notes of nodes apart that share an engine.
-    public record Kept(MoveNote note, long checksum, NodeId keeper, String cluster) {
+    /// `checksum` is that of the subject, which may not fit into a name. The note names no node of
+    /// its own host, which gets another id if it loses its state directory.
+    public record Kept(MoveNote note, long checksum, String cluster) {
         public static final String PREFIX = "swarm.";
         private static final Pattern NAME = Pattern.compile("swarm\\.(left|home)"
                 + "\\.([\\w-]+\\.\\d+|)\\.([\\w.-]*)"
-                + "\\.(\\d{1,18})-(\\d{1,18})-(\\d{1,10})-(\\w+)-(\\w*)");
+                + "\\.(\\d{1,18})-(\\d{1,18})-(\\d{1,10})-(\\w*)");
         /// With the longest name of a service, the volume's name still fits into 255 bytes.
         private static final int HOSTNAME_MAX = 64;
 
-        public static Kept of(Volume subject, MoveNote note, String cluster) {
-            return new Kept(note, checksum(subject.name()), subject.node(), cluster);
+        public static Kept of(String subject, MoveNote note, String cluster) {
+            return new Kept(note, checksum(subject), cluster);
         }
 
         /// Returns the note that a volume is; empty for any other volume.
@@ -62,8 +62,7 @@ public record MoveNote(boolean left, String slot, String hostname, Generation ge
             MoveNote note = new MoveNote(name.group(1).equals("left"),
                     name.group(2).replace('.', '/'), name.group(3),
                     new Generation(Long.parseLong(name.group(4)), Long.parseLong(name.group(5))));
-            return Optional.of(new Kept(note, Long.parseLong(name.group(6)),
-                    new NodeId(name.group(7)), name.group(8)));
+            return Optional.of(new Kept(note, Long.parseLong(name.group(6)), name.group(7)));
         }
 
         public String name() {
@@ -71,7 +70,7 @@ public record MoveNote(boolean left, String slot, String hostname, Generation ge
             return PREFIX + (note.left ? "left." : "home.") + note.slot.replace('/', '.') + "."
                     + host.substring(0, Math.min(host.length(), HOSTNAME_MAX)) + "."
                     + note.generation.epoch() + "-" + note.generation.index() + "-" + checksum + "-"
-                    + keeper.text() + "-" + cluster;
+                    + cluster;
         }
 
         public static long checksum(String subject) {

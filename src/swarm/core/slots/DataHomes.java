@@ -156,7 +156,7 @@ public record DataHomes(View view) {
     /// Returns the name under which an engine keeps the note of a record.
     public Optional<String> noteName(Volume subject) {
         return subject.lastNote().map(note ->
-                MoveNote.Kept.of(subject, note, view.cluster().orElseThrow().id()).name());
+                MoveNote.Kept.of(subject.name(), note, view.cluster().orElseThrow().id()).name());
     }
 
     /// Returns whether a slot's record needs the notes about a subject, also without its volume.

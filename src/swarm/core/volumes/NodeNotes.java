@@ -35,8 +35,15 @@ public record NodeNotes(NodeId node, View view) {
     /// Returns the names of those that it is to delete, because their records have ended or moved
     /// on.
     public List<String> obsolete() {
-        return unwanted().filter(found -> forgotten(found).isEmpty())
+        return unwanted().filter(found -> forgotten(found).isEmpty() && !isOfOtherNode(found))
                 .map(found -> found.kept.name()).toList();
+    }
+
+    /// The nodes of a lab share an engine.
+    private boolean isOfOtherNode(Unwanted found) {
+        return found.subject.stream().flatMap(subject -> view.nodesWithVolume(subject).stream()
+                .flatMap(other -> homes().noteName(homes().stored(other.id(), subject)).stream()))
+                .anyMatch(found.kept.name()::equals);
     }
 
     /// Returns the changes that store one of the forgotten moves; empty if there is none.
@@ -48,7 +55,7 @@ public record NodeNotes(NodeId node, View view) {
     private Stream<Unwanted> unwanted() {
         List<Kept> own = new ArrayList<>(volumes(Kept.PREFIX).stream()
                 .flatMap(volume -> Kept.parse(volume.name()).stream())
-                .filter(this::isOwn).toList());
+                .filter(this::isOfThisSwarm).toList());
         TreeSet<String> wanted = new TreeSet<>(own.isEmpty() ? List.of() : wanted());
         own.removeIf(kept -> wanted.contains(kept.name()));
         TreeMap<Long, String> subjects = new TreeMap<>();
@@ -59,12 +66,8 @@ public record NodeNotes(NodeId node, View view) {
                 new Unwanted(kept, Optional.ofNullable(subjects.get(kept.checksum()))));
     }
 
-    /// A host that has lost its state directory has the notes of its former node.
-    private boolean isOwn(Kept kept) {
-        boolean isOfNeighbour = !kept.keeper().equals(node)
-                && view.node(kept.keeper()).filter(keeper -> !keeper.down()).isPresent();
-        return !isOfNeighbour && view.cluster().filter(own -> own.id().equals(kept.cluster()))
-                .isPresent();
+    private boolean isOfThisSwarm(Kept kept) {
+        return view.cluster().filter(cluster -> cluster.id().equals(kept.cluster())).isPresent();
     }
 
     /// Returns the records that lack a note, with that note.

@@ -14,7 +14,6 @@ import swarm.core.model.Generation;
 import swarm.core.model.MoveNote;
 import swarm.core.model.RestartPolicy;
 import swarm.core.model.Task;
-import swarm.core.model.Volume;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 
@@ -32,8 +31,7 @@ class OldDataTest {
         world.run(1_000);
         world.cut(host, true);
         MoveNote moved = new MoveNote(left, "web/1", "n2", MOVE);
-        String note =
-                MoveNote.Kept.of(Volume.expected(host.id(), subject), moved, "cluster").name();
+        String note = MoveNote.Kept.of(subject, moved, "cluster").name();
         host.engine().volumes().create(note, "", new TreeMap<>());
         Task task = task().withGeneration(Optional.of(new Generation(1, index)));
         world.change(List.of(new Change.Create(task)));
