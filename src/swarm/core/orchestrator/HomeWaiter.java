@@ -29,8 +29,8 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
         boolean available = home.schedulableAsHome() && home.reports();
         HomeWait cause = available ? HomeWait.UNSUITABLE : HomeWait.UNAVAILABLE;
         HomeWait before = slot.roles().home().waited();
-        Optional<DataWait> whileExcluded = Storage.waitAtDrain(slot.service().spec())
-                .filter(_ -> !slot.service().spec().taskTemplate().allows(home));
+        Optional<DataWait> whileExcluded =
+                Storage.waitAtDrain(slot.service().spec()).filter(_ -> isExcluded());
         if (whileExcluded.isPresent()) {
             boolean isOver = before != HomeWait.NOT_OVER
                     || timers.passed("excluded " + home.id(), whileExcluded.get().ms());
@@ -55,6 +55,12 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
         }
         long waitMs = DataWait.of(slot.service().spec(), Storage.LOCAL).ms();
         return timers.passed(timer, waitMs) ? cause : HomeWait.NOT_OVER;
+    }
+
+    /// An update's constraint counts only from the slot's turn on. Until then it restarts at home.
+    private boolean isExcluded() {
+        boolean hasTurn = slot.roles().isAt(UpdateProgress.Stage.TURN);
+        return !(hasTurn ? slot.nextTask() : slot.ownTask()).spec().allows(home);
     }
 
     private boolean runsAtHome() {
