@@ -151,7 +151,8 @@ final class Leadership {
 
     private Optional<ApiResponse> propose(String requestId, WriteResult.Propose decided,
             Moment moment) {
-        Transaction transaction = new Transaction(requestId, decided.changes(),
+        Transaction transaction = new Transaction(requestId,
+                releases.withReadableNotes(latestView, decided.changes()),
                 WriteAnswers.text(decided.answer()));
         EncodedCommand encoded =
                 EncodedCommand.of(new Command(moment.wallClock(), List.of(transaction)));

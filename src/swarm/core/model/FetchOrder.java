@@ -13,8 +13,9 @@ import java.util.TreeMap;
 /// - `places`: the mounts that are not copied, and must not be empty. They are paths of the host,
 ///   and volumes with options, whose files outlive them.
 public record FetchOrder(String source, List<Item> volumes, List<Mount> places) {
-    /// A volume by its names on both nodes, which a template can make differ.
-    // COMPAT(0.16.0): store false as `stale`, without which a node of 0.14.0 uses other files
+    // COMPAT(0.16.0): ignore `stale`, which is false only from a leader of 0.14.0
+    /// A volume by its names on both nodes, which a template can make differ. Unless it is `stale`,
+    /// files that the node has in it are used as they are.
     public record Item(String from, String to, SortedMap<String, String> labels, boolean stale) { }
 
     /// Returns what these mounts need. `before` has the same mounts on the source.

@@ -114,7 +114,7 @@ final class VolumeFetch {
         for (FetchOrder.Item item : call.copy().volumes()) {
             if (lacks(item)) {
                 lacking.add(item);
-            } else {
+            } else if (item.stale()) {
                 old.add(item.to());
             }
         }
