@@ -89,7 +89,8 @@ class VolumeCopySoak {
         create("kept", "", "echo source >a");
         cluster.engine(2).docker("run", "--rm", "-v", "kept:/d", "busybox:lab", "sh", "-c",
                 "echo target >/d/b").ok();
-        move("", "kept", 2).ok();
+        assertTrue(move("", "kept", 2).err().contains("or other files under that name"));
+        move("--no-copy ", "kept", 2).ok();
         assertEquals("target", inside(2, "kept", "cat /d/*"));
     }
 

@@ -266,6 +266,27 @@ class MoveDataTest {
         assertEquals("b b", site.hosts("db") + " " + site.hosts("web"));
     }
 
+    @Test void formerHomeIsAcceptedWithARestoredVolumeButNotWithItsOldCopy() {
+        site.type("service move db.1 b");
+        leader.setStatus(site.swarm.id("b"), Node.State.DOWN);
+        assertTrue(site.attempt("service move db.1 a").contains("no restored data"));
+        site.removeVolume("a", "rows");
+        site.pass(2);
+        site.createVolume("a", "rows", Map.of());
+        site.type("service move db.1 a");
+        assertEquals("a", home());
+    }
+
+    @Test void slotReturnsFromZeroToTheCopyThatItHasRead() {
+        site.createOn("a", "certs", "--mount src=certs,dst=/c");
+        site.type("service update --mount-add src=certs,dst=/certs,ro db");
+        site.type("service scale certs=0");
+        site.type("service move db.1 b");
+        site.type("service scale db=0");
+        site.type("service scale -d db=1");
+        assertEquals("b", site.hosts("db"));
+    }
+
     @Test void oldCopyIsNotMoved() {
         leaveWorkerBehind();
         assertNeedsNoCopy("worker.1", "c", "nothing can be copied from a");

@@ -219,6 +219,22 @@ final class OrdinaryStacksTest {
             on c app /srv; rm app; drain c; new shop /srv
             - FAILS
 
+            two renamed services that also have a path in common
+            on c films /films /media; on b music /music /media; rm films music; \
+            new f /films /media; new m /music /media
+            c b
+
+            two renamed dumps of volumes on different hosts, with one path
+            on c db rows; on b kv keys; new d1 rows:ro /out; new k1 keys:ro /out; rm d1 k1; \
+            new dump rows:ro /out; new save keys:ro /out
+            c c b b
+
+            a path that another slot has left
+            on c first /out; on c second own; move first.1 b; \
+            update second --mount-add=type=bind,src=/out,dst=/o --force; scale second=0; \
+            scale -d second=1
+            b c
+
             two running services with one path
             on c app /srv; new cron /srv
             c a

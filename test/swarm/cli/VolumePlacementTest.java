@@ -163,6 +163,15 @@ final class VolumePlacementTest {
         assertRuns(site, "db1", "b");
     }
 
+    @Test void deletedVolumeIsNotAwaitedBecauseOfAPath() {
+        VolumeSite site = withDatabase(WRITE + " --mount type=bind,src=/srv,dst=/srv");
+        site.type("service rm db1");
+        site.removeVolume("c", "rows");
+        site.pass(2);
+        site.create("app", "--constraint node.hostname==a " + WRITE);
+        assertRuns(site, "app", "a");
+    }
+
     @Test void pinnedReaderWithAHostPortIsUpdatedOnItsNode() {
         VolumeSite site = withDatabase();
         site.create("web",

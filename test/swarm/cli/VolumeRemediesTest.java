@@ -125,8 +125,19 @@ final class VolumeRemediesTest {
             site.create("app", mount);
             site.type("service move --no-copy db1.1 b");
             assertEquals(mount.equals(WRITE) ? "c" : "b", site.hosts("app"));
-            assertEquals(List.of(), site.problems());
+            assertEquals(mount.equals(WRITE), site.problems().toString()
+                    .contains("app.1 uses volume rows on c, but the volume of that name on b"));
         }
+    }
+
+    @Test void readerOfASharedVolumeDoesNotWaitForARemovedNode() {
+        VolumeSite site = new VolumeSite();
+        site.createPluginVolume("rows");
+        site.createOn("c", "app", WRITE + " --mount src=cache,dst=/c");
+        site.leader.setStatus(site.swarm.id("c"), Node.State.DOWN);
+        site.type("node rm c");
+        site.create("web", READ);
+        assertEquals("a", site.hosts("web"));
     }
 
     @Test void readerWaitsForARemovedHomeAndFollowsItsWriter() {

@@ -11,11 +11,12 @@ import java.util.zip.CRC32;
 /// The last move of some data, as one node has seen it: in this `generation`, the slot with the key
 /// `slot` has taken the data to the host `hostname`. The data has `left` the node, or reached it.
 ///
-/// The *subject* of a note is a volume, a path, or the slot's key. The key stands for all data of
-/// that slot, also if other slots keep the files on the old node.
+/// The *subject* of a note is a volume, or the slot's key. The key stands for all data of that
+/// slot: for its paths, and for a volume that other slots keep on the old node. A path is no
+/// subject, because unrelated services name the same.
 public record MoveNote(boolean left, String slot, String hostname, Generation generation) {
     /// The note for a copy that version 0.14.0 or an earlier one has marked as stale.
-    static final MoveNote EARLIER = new MoveNote(true, "", "", new Generation(0, 1));
+    public static final MoveNote EARLIER = new MoveNote(true, "", "", new Generation(0, 1));
 
     /// Returns whether a task was placed without knowledge of this move, and so has old data.
     public boolean outdates(Task task) {
@@ -31,6 +32,7 @@ public record MoveNote(boolean left, String slot, String hostname, Generation ge
     /// Returns the subjects of the notes that concern a task on a node.
     public static List<String> subjects(Task task, NodeId node, String hostname) {
         List<String> subjects = new ArrayList<>(SlotRecord.sources(task, node, hostname));
+        subjects.removeIf(source -> source.startsWith("/"));
         VolumeUse.of(task).forEach(use -> subjects.add(use.name()));
         subjects.add(SlotRecord.key(task));
         return subjects.stream().distinct().toList();

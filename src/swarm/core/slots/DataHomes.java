@@ -76,8 +76,8 @@ public record DataHomes(View view) {
                 .stream().flatMap(subject -> lackAtHome(slot, task, subject).stream())).findFirst();
     }
 
-    /// The same for one subject. A volume that the slot has had, or that the operator has chosen,
-    /// is not looked for elsewhere.
+    /// The same for one subject. A volume that the slot has had, finds at its return, or that the
+    /// operator has chosen, is not looked for elsewhere.
     public Optional<String> lackAtHome(SlotState slot, Task task, String subject) {
         NodeId home = slot.record().node();
         if (hasLeft(home, subject, slot.record().sources())) {
@@ -85,7 +85,8 @@ public record DataHomes(View view) {
         }
         boolean wasMounted = slot.last().stream().flatMap(last -> VolumeUse.of(last).stream())
                 .anyMatch(use -> use.name().equals(subject));
-        boolean isSettled = wasMounted || slot.roles().home().moved();
+        boolean isFound = slot.last().isEmpty() && hasCurrent(home, subject);
+        boolean isSettled = wasMounted || isFound || slot.roles().home().moved();
         return VolumeUse.of(task).stream().filter(use -> use.name().equals(subject) && !isSettled)
                 .flatMap(use -> missed(task, use, node -> node.id().equals(home)).stream())
                 .map(other -> "it lacks volume " + subject + ", which is on " + other.hostname())
@@ -106,7 +107,14 @@ public record DataHomes(View view) {
         }
         return homes.stream().filter(home -> !home.serviceName().equals(task.serviceName()))
                 .filter(home -> isLocal(task, home.node(), use.name()))
-                .filter(home -> !isKeptApart(task, use, home)).findFirst();
+                .filter(home -> !isKeptApart(task, use, home) && !isDeleted(home, use.name()))
+                .findFirst();
+    }
+
+    /// A removed service keeps its home for its other volumes and paths.
+    private boolean isDeleted(SlotRecord home, String volume) {
+        return !hasService(home) && view.node(home.node()).filter(Node::listsVolumes).isPresent()
+                && !stored(home.node(), volume).isReported();
     }
 
     /// Returns whether a constraint gives a task other files on purpose: as a member of a cluster,
@@ -125,23 +133,32 @@ public record DataHomes(View view) {
         return stored(node, volume).isReported() && !isOld(node, volume);
     }
 
-    /// Returns the last home at which the same slot of a removed service has written one of a
-    /// task's paths. Running services do not count, because many only read their settings there.
-    public Optional<SlotRecord> ofRemovedService(Task task) {
+    /// The same for a volume that someone may have restored after its old copy was deleted.
+    public boolean mayBeRestored(NodeId node, String volume) {
+        Volume copy = stored(node, volume);
+        boolean isMadeAnew = !copy.stale() && copy.driver().filter(it -> !it.unused()).isPresent();
+        return hasCurrent(node, volume) || isMadeAnew;
+    }
+
+    /// Returns the home at which the same slot of a removed service has written most of a task's
+    /// paths; of several, the last. Running services do not count, because many only read their
+    /// settings there.
+    public Optional<SlotRecord> ofRemovedService(Task task, Predicate<Node> offered) {
         List<String> paths =
                 task.spec().dataSources().stream().filter(name -> name.startsWith("/")).toList();
         boolean hasTemplate = paths.stream().anyMatch(path -> path.contains("{{"));
         Stream<SlotRecord> records = hasTemplate ? view.slotRecords().stream()
                 : paths.stream().flatMap(path -> view.slotRecordsWith(path).stream());
-        return records.filter(home -> !hasService(home) && hasPathOf(task, home))
-                .max(Comparator.comparingLong(home -> home.version().index()));
+        return records.filter(home -> view.node(home.node()).filter(offered).isPresent())
+                .filter(home -> !hasService(home) && commonPaths(task, home) > 0)
+                .max(Comparator.<SlotRecord>comparingLong(home -> commonPaths(task, home))
+                        .thenComparingLong(home -> home.version().index()));
     }
 
-    private boolean hasPathOf(Task task, SlotRecord home) {
-        List<String> written = view.node(home.node()).filter(task.spec()::allows)
-                .map(node -> SlotRecord.sources(task, node)).orElse(List.of());
-        return home.slot() == task.slot() && home.paths().stream()
-                .anyMatch(path -> written.contains(path) && !isOld(home.node(), path));
+    private long commonPaths(Task task, SlotRecord home) {
+        List<String> written = SlotRecord.sources(task, view.node(home.node()).orElseThrow());
+        return home.slot() == task.slot() ? home.paths().stream().filter(written::contains).count()
+                : 0;
     }
 
     /// Returns whether a node that is up has yet to keep the note that a slot has left it.
@@ -166,8 +183,11 @@ public record DataHomes(View view) {
     }
 
     /// Returns whether a task's volume or path on a node has files that other nodes cannot reach.
+    /// After the node's removal, the report of any other counts.
     boolean isLocal(Task task, NodeId node, String source) {
-        return !isShared(stored(node, source))
+        Stream<NodeId> reporters = view.node(node).isPresent() ? Stream.of(node)
+                : view.nodesWithVolume(source).stream().map(Node::id);
+        return reporters.noneMatch(id -> isShared(stored(id, source)))
                 && !new Shares(task, view).sources(node).contains(source);
     }
 

@@ -25,6 +25,8 @@ public record NewHome(SlotState slot, Task task, Node to, boolean takesData) {
         List<String> left = moving(before.sources());
         List<String> reached = new ArrayList<>(moving(SlotRecord.sources(task, to)));
         reached.addAll(revived());
+        task.copy().filter(_ -> takesData)
+                .ifPresent(order -> order.volumes().forEach(item -> reached.add(item.to())));
         long epoch = slot.view().cluster().orElseThrow().epoch().number();
         Generation next = homes().newest(to.id(), reached).next(homes().newest(before.node(), left)
                 .next(new Generation(epoch, slot.view().index())));
@@ -47,7 +49,7 @@ public record NewHome(SlotState slot, Task task, Node to, boolean takesData) {
                 .toList();
     }
 
-    /// Returns the slot's key and the sources that change their home; none unless the slot moves.
+    /// Returns the slot's key and the volumes that change their home; none unless the slot moves.
     private List<String> moving(List<String> sources) {
         boolean changesNode = slot.home(task).filter(home -> !home.equals(to.id())).isPresent();
         if (!changesNode || slot.record().lacksVolumesOf(task)) {
@@ -57,12 +59,11 @@ public record NewHome(SlotState slot, Task task, Node to, boolean takesData) {
                 sources.stream().filter(source -> !stays(source))).toList();
     }
 
-    /// A path stays with other slots, because those may only read their settings there.
     private boolean stays(String source) {
         NodeId home = slot.record().node();
         boolean isDropped = slot.record().sources().contains(source) && slot.view().node(home)
                 .filter(node -> !SlotRecord.sources(task, node).contains(source)).isPresent();
-        boolean isKept = (!takesData || source.startsWith("/")) && hasOtherSlot(home, source);
+        boolean isKept = source.startsWith("/") || !takesData && hasOtherSlot(home, source);
         return isDropped || isKept || !homes().isLocal(task, home, source);
     }
 

@@ -73,8 +73,10 @@ public record NodeNotes(NodeId node, View view) {
     /// Returns the records that lack a note, with that note.
     private List<Volume> forgotten(Unwanted found) {
         MoveNote note = found.kept.note();
+        // The return from a move of 0.14.0 may have no generation either, and so looks older.
+        boolean counts = !note.equals(MoveNote.EARLIER) || epoch().isForced();
         Optional<String> subject =
-                found.subject.filter(known -> isNewerThanRecord(note, node, known));
+                found.subject.filter(known -> counts && isNewerThanRecord(note, node, known));
         if (subject.isEmpty()) {
             return List.of();
         }
@@ -88,7 +90,7 @@ public record NodeNotes(NodeId node, View view) {
     /// Returns the node that has the slot in a restored log, if the data has come here since. That
     /// node may have been dead at the move, and so have no note of its own.
     private Optional<NodeId> formerHome(MoveNote note, String subject) {
-        Epoch epoch = view.cluster().orElseThrow().epoch();
+        Epoch epoch = epoch();
         boolean precedesRestore = epoch.isForced() && note.generation().epoch() < epoch.number();
         if (!precedesRestore || note.left()) {
             return Optional.empty();
@@ -112,6 +114,10 @@ public record NodeNotes(NodeId node, View view) {
 
     private List<Volume> volumes(String prefix) {
         return view.volumeTable().withIdPrefix(Volume.key(node, prefix));
+    }
+
+    private Epoch epoch() {
+        return view.cluster().orElseThrow().epoch();
     }
 
     private DataHomes homes() {

@@ -61,6 +61,11 @@ public record NodeVolume(String name, Node node, View view) {
         return new DataHomes(view).isOld(node.id(), name);
     }
 
+    /// Returns whether a slot has come here from a node, and may have left its partners there.
+    boolean hasWriterFrom(Node former) {
+        return homes().anyMatch(home -> new DataHomes(view).isOld(former.id(), home.key()));
+    }
+
     /// Returns whether a move is bringing the data here, and may still be undone.
     boolean isBeingFetched() {
         return homes().findAny().isEmpty()

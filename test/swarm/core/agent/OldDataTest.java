@@ -22,7 +22,7 @@ class OldDataTest {
     private static final Generation MOVE = new Generation(1, 50);
 
     @ParameterizedTest
-    @CsvSource({"rows,true,49,0", "/srv,true,49,0", "web/1,true,49,0", "rows,true,50,1",
+    @CsvSource({"rows,true,49,0", "/srv,true,49,1", "web/1,true,49,0", "rows,true,50,1",
             "rows,false,49,1", "other,true,49,1"})
     void noteHoldsOnlyAnOlderTaskWhoseDataHasLeft(String subject, boolean left, long index,
             int running) {
