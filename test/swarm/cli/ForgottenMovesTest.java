@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import swarm.core.model.MoveNote;
 import swarm.core.model.Task;
 import swarm.core.model.Volume;
 import swarm.core.slots.DataHomes;
@@ -148,6 +149,20 @@ final class ForgottenMovesTest {
         site.pass(5);
         assertEquals("[][]", site.notes("b").toString() + site.notes("c"));
         assertEquals(List.of(), site.leader.view.volumeTable().all());
+    }
+
+    /// A slot that has returned while a manager ran 0.14.0 may still find that note at its home.
+    @Test void noteOfAnEarlierReleaseHoldsATaskOnlyAfterARestore() {
+        VolumeSite site = withDatabase();
+        assertEquals(List.of(false), outdatedByEarlierNote(site));
+        site.setBack(site.leader.view, true);
+        site.type("service update --force db1");
+        assertEquals(List.of(true), outdatedByEarlierNote(site));
+    }
+
+    private static List<Boolean> outdatedByEarlierNote(VolumeSite site) {
+        return site.leader.view.tasks().stream().filter(Task::serves)
+                .map(MoveNote.EARLIER::outdates).toList();
     }
 
     @Test void copyThatAnEarlierReleaseHasMarkedGetsANoteAndStopsNoTask() {

@@ -60,7 +60,15 @@ public record DataHomes(View view) {
         return view.service(task.serviceId())
                 .filter(service -> Storage.of(task, service) == Storage.LOCAL
                         || !Storage.followedVolumes(task, service).isEmpty())
-                .map(_ -> newest(node.id(), subjects(task, node)));
+                .map(_ -> newest(node.id(), subjects(task, node))).map(this::withEarlierMoves);
+    }
+
+    /// Only a restored log can have forgotten a move of 0.14.0. Else the note of such a move must
+    /// hold no task, because the slot may have returned since without a generation.
+    private Generation withEarlierMoves(Generation known) {
+        Generation earlier = MoveNote.EARLIER.generation();
+        boolean isRestored = view.cluster().orElseThrow().epoch().isForced();
+        return isRestored || known.isAfter(earlier) ? known : earlier;
     }
 
     /// Returns whether a task's data has left its node since it was placed there.
