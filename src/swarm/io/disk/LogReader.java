@@ -23,6 +23,8 @@ import swarm.core.raft.SnapshotMeta;
 /// Source: Raft §5.3 and §7 for the log and its compaction.
 final class LogReader {
     private static final String PREFIX = "log-";
+    /// Precedes the name of the newest segment in use, as the name of an empty file.
+    static final String NEWEST = "newest-";
     private static final int NAME_DIGITS = 16;
 
     /// The segments, oldest first.
@@ -91,17 +93,24 @@ final class LogReader {
         return Optional.empty();
     }
 
-    /// Throws if a number is missing between the newest segment in use and a prepared one. No crash
-    /// leaves such a gap: a file gets its name only after the one before it, and `Wal` releases
-    /// files from the highest number down.
+    /// Throws if a number is missing between the newest segment found and a prepared or marked one.
+    /// No crash leaves such a gap: a file gets its name only after the one before it, and `Wal`
+    /// releases files from the highest number down.
     private static void refuseGapAfter(long newest, TreeSet<Long> numbers, Disk disk)
-            throws CorruptLogException {
-        for (long number = numbers.last(); number > newest; number--) {
+            throws IOException {
+        long marked = mark(disk).flatMap(name -> number(name.substring(NEWEST.length())))
+                .orElse(0L);
+        for (long number = Math.max(numbers.last(), marked); number > newest; number--) {
             if (!numbers.contains(number)) {
                 throw new CorruptLogException(disk.pathOf(name(number)),
                         "the newest segment of the log is missing");
             }
         }
+    }
+
+    /// Returns the name of the file that marks the newest segment. It may lag behind.
+    static Optional<String> mark(Disk disk) throws IOException {
+        return disk.list().stream().filter(name -> name.startsWith(NEWEST)).findFirst();
     }
 
     private static List<SegmentScan.Segment> back(Disk disk, Seal seal, TreeSet<Long> numbers,

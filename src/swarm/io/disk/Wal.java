@@ -54,6 +54,8 @@ public final class Wal implements AutoCloseable {
     private Optional<SegmentWriter> current = Optional.empty();
     /// Whether the copy of the start is durable, and the files that it replaces are released.
     private boolean copied;
+    /// The number of the segment that this run has last marked as the newest.
+    private long marked;
     /// Entries below this index will not be read again. Never decreases.
     private long dropBefore;
     /// Why the disk has refused the last write. Empty if it has not.
@@ -238,6 +240,10 @@ public final class Wal implements AutoCloseable {
     /// A deletion is not synced: if a crash undoes it, the next start does not need the file.
     public boolean maintain() throws IOException {
         requireUsable();
+        if (!dirty() && marked != current.orElseThrow().number()) {
+            marked = current.get().number();
+            markNewest();
+        }
         Optional<Long> needless = placed.obsoleteBefore(dropBefore).filter(_ -> copied);
         if (needless.isPresent()) {
             disk.delete(LogReader.name(needless.get()));
@@ -247,6 +253,21 @@ public final class Wal implements AutoCloseable {
         boolean needsFilling = !filler.isBusy() && !next.ready();
         return needsFilling
                 && filler.fill(() -> next.step(PreparedSegment.SLICE_BYTES) && !next.ready());
+    }
+
+    /// Lets a start notice that the newest segments were deleted. The segment must be durable.
+    private void markNewest() {
+        String name = LogReader.NEWEST + LogReader.name(marked);
+        try {
+            Optional<String> earlier = LogReader.mark(disk);
+            if (earlier.isPresent()) {
+                disk.rename(earlier.get(), name);
+            } else {
+                disk.create(name).close();
+            }
+        } catch (IOException full) {
+            // A mark that lags behind does no harm, and the next segment brings it up to date.
+        }
     }
 
     /// Replaces the filler. Call it before `maintain`.

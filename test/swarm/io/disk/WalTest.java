@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sim.SimDisk;
 import swarm.core.raft.Entry;
 import swarm.core.raft.HardState;
@@ -258,7 +260,8 @@ class WalTest {
         assertTrue(message.contains("gap"), message);
     }
 
-    @Test void missingNewestSegmentIsRefused() throws IOException {
+    @ParameterizedTest @ValueSource(booleans = {true, false})
+    void missingNewestSegmentIsRefused(boolean keepsPrepared) throws IOException {
         Wal wal = smallLog();
         wal.append(List.of(entry(4, 7000)));
         wal.sync();
@@ -266,10 +269,12 @@ class WalTest {
             continue;
         }
         disk.delete(segment(2));
+        disk.delete(keepsPrepared ? LogReader.NEWEST + segment(2) : segment(3));
+        List<String> before = disk.list();
         String message = assertThrows(CorruptLogException.class, () -> reopen(SnapshotMeta.NONE))
                 .getMessage();
         assertTrue(message.contains(segment(2) + ": the newest segment"), message);
-        assertEquals(List.of(segment(1), segment(3)), disk.list());
+        assertEquals(before, disk.list());
     }
 
     @Test void groupLargerThanASegmentIsSplit() throws IOException {
@@ -452,7 +457,7 @@ class WalTest {
         while (wal.maintain()) {
             continue;
         }
-        assertEquals(List.of(segment(2), segment(3)), disk.list());
+        assertEquals(List.of(segment(2), segment(3), LogReader.NEWEST + segment(3)), disk.list());
     }
 
     @Test void restartsDoNotPileUpSegments() throws IOException {
