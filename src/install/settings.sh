@@ -61,6 +61,8 @@ fault() {
         echo "is not UTF-8; save the file as UTF-8"
     elif [ -n "$swallowed" ]; then
         echo "continues into line $swallowed; close its quote, or remove the backslash at its end"
+    elif has '^(\.|source)[[:blank:]]'; then
+        echo "needs a shell to read another file; put that file's settings here"
     elif ! is_about_daemon "$line"; then
         return
     elif has "^$byte_order_mark"; then

@@ -62,6 +62,7 @@ class SettingsFileTest {
         SWARM_DATADIR=/word         | (SWARM_DATADIR) does not begin with a variable
         swarm_data_dir=/word        | (swarm_data_dir) does not begin with a variable
         TZ=UTC SWARM_GROUP=word     | (TZ) does not begin with a variable
+        . /etc/word                 | needs a shell to read another file
         SWARM_DATA_DIR=word         | (SWARM_DATA_DIR) is not an absolute path
         """)
     void lineThatSystemdWouldMisreadIsNamed(String line, String cause) throws IOException {
