@@ -172,6 +172,19 @@ final class VolumePlacementTest {
         assertRuns(site, "app", "a");
     }
 
+    @Test void volumeWhoseDeletionIsReportedAfterTheNextDeployIsNotAwaited() {
+        VolumeSite site = withDatabase();
+        site.create("cron", WRITE);
+        site.type("service rm db1 cron");
+        site.silent.add(site.swarm.id("c"));
+        site.removeVolume("c", "rows");
+        site.create("db1", "--constraint node.hostname==a " + WRITE);
+        site.create("cron", "--constraint node.hostname==a " + WRITE);
+        site.silent.clear();
+        site.pass(5);
+        assertEquals("a a", site.hosts("db1") + " " + site.hosts("cron"));
+    }
+
     @Test void pinnedReaderWithAHostPortIsUpdatedOnItsNode() {
         VolumeSite site = withDatabase();
         site.create("web",

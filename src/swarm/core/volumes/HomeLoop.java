@@ -13,6 +13,7 @@ import swarm.core.model.ServiceMode;
 import swarm.core.model.ServiceSpec;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
+import swarm.core.model.SlotRoles;
 import swarm.core.model.StoredObject;
 import swarm.core.model.Volume;
 import swarm.core.slots.DataHomes;
@@ -28,7 +29,8 @@ import swarm.core.store.View;
 ///
 /// - A slot that gets a home takes over the homes that were given up there. If their slots were
 ///   wanted again, they would otherwise return to a volume that is in use, or has been moved.
-/// - The home of a removed service ends when its volumes are removed.
+/// - The home of a removed service ends when its volumes are removed. A later service with its name
+///   may be waiting for that home by the time that the node reports this.
 /// - A note without a volume ends with the last home of its subject.
 public final class HomeLoop implements ControlLoop {
     /// For each event that this loop has yet to follow, the search for the records that it ends.
@@ -57,12 +59,24 @@ public final class HomeLoop implements ControlLoop {
     @Override public List<Transaction> decide(View view, Moment moment) {
         for (int i = 0; i < CHECKS_MAX && !searches.isEmpty(); i++) {
             List<Change> changes = searches.removeFirst().apply(view).distinct()
-                    .limit(BATCH_CHANGES).<Change>map(Change.Delete::of).toList();
+                    .limit(BATCH_CHANGES).map(record -> end(record, view)).toList();
             if (!changes.isEmpty()) {
                 return List.of(Transaction.of(changes));
             }
         }
         return List.of();
+    }
+
+    /// The roles of a service that exists stay in its record.
+    private static Change end(StoredObject record, View view) {
+        if (record instanceof SlotRecord home && home.roles().isPresent()) {
+            SlotRoles roles = home.roles().get();
+            if (view.service(roles.service()).isPresent()) {
+                return new Change.Update(home.withoutHome(roles.service())
+                        .withRoles(Optional.of(roles.withHome(SlotRoles.HomeState.NONE))));
+            }
+        }
+        return Change.Delete.of(record);
     }
 
     @Override public long deadline() {
@@ -99,8 +113,9 @@ public final class HomeLoop implements ControlLoop {
 
     private static Stream<SlotRecord> emptied(Volume volume, View view) {
         return view.slotRecordsWithVolume(volume.name(), volume.node()).stream()
-                .filter(home -> view.serviceNamed(home.serviceName()).isEmpty())
-                .filter(home -> hasNoData(home, view));
+                .filter(home -> view.service(home.service()).isEmpty() && hasNoData(home, view))
+                .filter(home -> view.tasksWithData(home.key()).stream()
+                        .noneMatch(task -> task.wanted() && task.occupiesNode()));
     }
 
     private static boolean hasNoData(SlotRecord home, View view) {
