@@ -131,7 +131,8 @@ final class World {
         Home home = slot.home().orElseThrow();
         slot = new SlotPlan(slot.version(), slot.turn(), slot.current(), slot.candidate(),
                 slot.phase(), slot.attempts(), Optional.of(new Home(home.node(), home.moved(),
-                        Optional.empty(), Optional.of(new Relocation(target, Optional.empty())))));
+                        Optional.empty(),
+                        Optional.of(new Relocation(target, Optional.empty(), false)))));
     }
 
     Policy policy(Container task) {
@@ -266,7 +267,7 @@ final class World {
 
     private static Relocation renamed(Relocation move, SlotPlan next) {
         boolean isCandidate = move.task().equals(next.candidate().map(Candidate::id));
-        return new Relocation(move.target(),
+        return move.withTask(
                 move.task().map(_ -> isCandidate ? CANDIDATE : DROPPED));
     }
 

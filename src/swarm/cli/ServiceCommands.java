@@ -23,7 +23,7 @@ import swarm.json.Json;
 
 /// `swarm service …`: services and their tasks.
 final class ServiceCommands {
-    private static final Flag DETACH =
+    static final Flag DETACH =
             flag('d', "detach", SWITCH, "Do not wait until the service has converged");
     private static final ResourceCommands KIND =
             new ResourceCommands("/services", "Name", "ID=ID,Name=NAME,Mode=MODE,"
@@ -38,10 +38,9 @@ final class ServiceCommands {
                     LogCommand::run, LogCommand.FLAGS),
             new Command("ls", "", "List the services", ServiceCommands::list,
                     ResourceCommands.LIST_FLAGS),
-            new Command("move", "SERVICE.SLOT NODE",
-                    "Run a slot on another node, and copy its volumes there", SlotCommands::move,
-                    List.of(DETACH, flag("no-copy", SWITCH,
-                            "Copy nothing; the task gets the data that the node has"))),
+            new Command("move", "[SERVICE.SLOT] NODE",
+                    "Move a slot's data to another node, with all tasks that use it",
+                    MoveCommand::run, MoveCommand.FLAGS),
             new Command("ps", "SERVICE [SERVICE...]", "List the tasks of services",
                     context -> TaskCommands.list(context, "service"), TaskCommands.FLAGS),
             new Command("rebalance", "[SERVICE...]",

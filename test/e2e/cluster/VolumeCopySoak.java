@@ -110,15 +110,47 @@ class VolumeCopySoak {
                 "busybox:lab", "sh", "-c", write).ok().text());
     }
 
-    @Test void emptyPathIsRefusedBeforeTheTaskStops() throws IOException {
-        Path dir = Files.createDirectory(cluster.node(2).dir().resolve("bound"));
-        create("bound", " --mount type=bind,dst=/b,src=" + dir, "echo one >a");
-        String running = cluster.engine(1).container("bound");
-        assertTrue(move("", "bound", 2).err().contains("is not copied, and is empty there"));
-        assertEquals(running, cluster.engine(1).container("bound"));
-        Files.writeString(dir.resolve("file"), "");
+    @Test void sameFilesAreNeitherCopiedNorRefused() throws IOException {
+        create("same", "", "echo one >a");
+        cluster.engine(2).docker("run", "--rm", "-v", "same:/d", "busybox:lab", "sh", "-c",
+                "echo one >/d/a; touch -t 200101010000 /d/a").ok();
+        move("", "same", 2).ok();
+        assertEquals("2001", inside(2, "same", "date -r /d/a +%Y"));
+    }
+
+    @Test void pathIsCopiedAndOtherFilesThereRefuseTheMoveBeforeTheTaskStops() throws IOException {
+        String path = cluster.node(0).dir() + "/bound-{{.Node.ID}}/data";
+        Path from = Files.createDirectories(Path.of(path.replace("{{.Node.ID}}", cluster.id(1))));
+        Path to = Path.of(path.replace("{{.Node.ID}}", cluster.id(2)));
+        create("bound", " --mount type=bind,dst=/b,src=" + path, "echo one >a; echo two >/b/b");
         move("", "bound", 2).ok();
-        assertEquals("one", inside(2, "bound", "cat /d/a"));
+        assertEquals("one\ntwo", inside(2, "bound", "cat /d/a /b/b; echo newer >/b/b"));
+        cluster.engine(1).docker("container", "prune", "-f").ok();
+        cluster.engine(1).docker("volume", "rm", "bound").ok();
+        String running = cluster.engine(2).container("bound");
+        String refusal = move("", "bound", 1).err();
+        assertTrue(refusal.contains("has other files in path " + from), refusal);
+        assertEquals(running, cluster.engine(2).container("bound"));
+        Files.delete(from.resolve("b"));
+        move("", "bound", 1).ok();
+        assertEquals(Files.readString(to.resolve("b")), Files.readString(from.resolve("b")));
+    }
+
+    @Test void changeOfAVolumeThatWasCopiedAlreadyUndoesTheMove() throws IOException {
+        create("z", " --mount src=early,dst=/e", "echo one >/e/a; head -c 9000000 /dev/urandom >a");
+        cluster.net().sh(0, "tc qdisc add dev eth0 root tbf rate 1mbit burst 64k latency 100ms");
+        try {
+            move("-d ", "z", 2).ok();
+            Lab.await("the second volume is copied", () -> swarm("service ps --no-trunc z").out()
+                    .contains("copying volume z"));
+            cluster.engine(1).docker("run", "--rm", "-v", "early:/e", "busybox:lab", "sh", "-c",
+                    "echo two >/e/a").ok();
+        } finally {
+            cluster.net().sh(0, "tc qdisc del dev eth0 root");
+        }
+        Lab.await("the move is undone", () -> swarm("status").out().contains("move of z.1 was"));
+        awaitRunning(1, "z");
+        assertEquals("two", inside(1, "z", "cat /e/a"));
     }
 
     @Test void readerThatIsNotATaskUndoesTheMove() throws IOException {
@@ -149,20 +181,21 @@ class VolumeCopySoak {
         assertEquals(newer, inside(2, "cut", LIST));
     }
 
-    @Test void fullDiskUndoesTheMove() throws IOException {
+    @Test void targetWithoutRoomRefusesBeforeTheTaskStops() throws IOException {
         String files = create("large", "", "head -c 9000000 /dev/zero >a");
+        String running = cluster.engine(1).container("large");
         String volumes = cluster.engine(2).docker("info", "-f", "{{.DockerRootDir}}").ok().text()
                 + "/volumes";
         String enter = "nsenter -m -t " + cluster.engine(2).pid();
         cluster.net().sh(2, enter + " mount -t tmpfs -o size=2m tmpfs " + volumes);
         try {
             String refusal = move("", "large", 2).err();
-            assertTrue(refusal.contains("no space left"), refusal);
+            assertTrue(refusal.contains("no space"), refusal);
             Lab.await("the part is deleted", () -> !hasVolume(2, "large"));
         } finally {
             cluster.net().sh(2, enter + " umount -l " + volumes);
         }
-        awaitRunning(1, "large");
+        assertEquals(running, cluster.engine(1).container("large"));
         assertEquals(files, inside(1, "large", LIST));
     }
 }

@@ -56,7 +56,7 @@ final class SimCopies {
     private EngineAnswer advance(SimHost host, TaskId task, FetchOrder.Item item) {
         String key = task + item.to();
         Optional<CopyGrant> grant = cluster.leader().map(SimManager::view)
-                .map(view -> CopyGrant.of(view, host.node, task, item.to()));
+                .map(view -> CopyGrant.of(view, host.node, task, item.to(), Optional.empty()));
         if (grant.isEmpty()) {
             return streams.containsKey(key) ? failed("the leader was lost")
                     : new EngineAnswer.Failed(EngineAnswer.Cause.UNAVAILABLE, "no leader");

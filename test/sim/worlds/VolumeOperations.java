@@ -1,5 +1,6 @@
 package sim.worlds;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
@@ -269,20 +270,30 @@ final class VolumeOperations {
         world.oracle.onRemoved(host, volume);
     }
 
-    /// The web server has the volume too, so it is stopped first. A second move may find what the
-    /// first one has left.
+    /// The web server reads the volume, and sometimes a worker writes to it and to one of its own.
+    /// A second move may find what the first one has left.
     private void move(int times) {
-        update(web().with("Mode", Users.replicas(0)));
+        List<String> volumes = new ArrayList<>(volumesWith(VOLUME));
+        List<String> group = new ArrayList<>(List.of(db, WEB));
+        if (!world.labelled && random.nextBoolean()) {
+            String cron = "cron" + world.cluster.ms();
+            create(mounting(writer(cron, "cron", "stubborn", cron), false, List.of(cron, VOLUME)));
+            world.followRemedies("a worker beside a stray copy", true);
+            world.oracle.write(hostOf(cron), cron);
+            volumes.add(cron);
+            group.add(cron);
+        }
         for (int i = 0; i < times; i++) {
             world.settle();
             world.oracle.writeRows();
             SimHost home = new MoveOperation(world, random, db, databaseHost(), otherHost())
-                    .perform(volumesWith(VOLUME));
+                    .perform(volumes);
             world.settle();
             world.settle();
             Violation.unless(databaseHost() == home, db + " is not at its home");
+            checkTogether(group);
         }
-        update(web());
+        group.stream().skip(2).forEach(this::remove);
     }
 
     /// The operator stops the database, copies its volume, moves it, and starts it.
@@ -334,11 +345,8 @@ final class VolumeOperations {
         world.followRemedies("RESTORE", false);
     }
 
-    /// The only manager is restored from a backup that is older than the database's move. The web
-    /// server is stopped for a move, so it is in that backup too.
+    /// The only manager is restored from a backup that is older than the database's move.
     void restoreAfterMove() {
-        update(web().with("Mode", Users.replicas(0)));
-        world.settle();
         SimManager leader = world.cluster.leader().orElseThrow();
         View backup = leader.view();
         SimHost home = databaseHost();
@@ -349,7 +357,6 @@ final class VolumeOperations {
         leader.host.restore(backup);
         operator.pass(AWAY_MS / 2);
         world.followRemedies("RESTORE_AFTER_MOVE", true);
-        update(web());
     }
 
     void force(String service) {

@@ -1,6 +1,7 @@
 package sim.worlds;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
@@ -115,7 +116,7 @@ public final class VolumeWorld {
         }
     }
 
-    /// Returns the notices about volumes, those about the database first.
+    /// Returns the notices about volumes, last those that end by the remedy of another.
     private List<Notice> notices() {
         List<Notice> notices = new ArrayList<>();
         for (Json item : operator.read("/tasks?summary=1").asArr()) {
@@ -127,6 +128,7 @@ public final class VolumeWorld {
                     service.obj("Spec").str("Name"), problem.str("Cause"), problem.str("Remedy"))));
         }
         notices.removeIf(notice -> !notice.cause.contains("volume"));
+        notices.sort(Comparator.comparing(notice -> notice.remedy.startsWith("It follows")));
         return notices;
     }
 

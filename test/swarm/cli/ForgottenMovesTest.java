@@ -65,6 +65,14 @@ final class ForgottenMovesTest {
         assertEquals("c", site.hosts("db1"));
     }
 
+    @Test void readerWaitsWithTheSlotWhileOnlyTheOldCopyIsKnown() {
+        VolumeSite site = afterMove(WRITE, true, "b");
+        site.pass(5);
+        site.create("web", WRITE + ",ro");
+        assertEquals("", site.hosts("web"));
+        assertTrue(site.problems().toString().contains("It follows when db1.1 has a new home"));
+    }
+
     @Test void commandDoesNotRunOnTheOldCopy() {
         VolumeSite site = afterMove(WRITE, true);
         site.pass(5);

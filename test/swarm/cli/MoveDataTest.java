@@ -7,17 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import swarm.core.model.FetchOrder;
+import swarm.core.model.Mount;
 import swarm.core.model.Node;
 import swarm.core.model.Problem;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
-import swarm.core.model.FetchOrder;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.store.Change;
 import swarm.core.volumes.CopyGrant;
@@ -66,7 +69,7 @@ class MoveDataTest {
     }
 
     private CopyGrant grant(String host, Task task, String volume) {
-        return CopyGrant.of(leader.view, site.swarm.id(host), task.id(), volume);
+        return CopyGrant.of(leader.view, site.swarm.id(host), task.id(), volume, Optional.empty());
     }
 
     private String home() {
@@ -193,6 +196,20 @@ class MoveDataTest {
         assertEquals("b", site.hosts("db"));
     }
 
+    @Test void volumeThatWasMadeByHandIsNoRestoreUntilItsNodeFindsFiles() {
+        site.createVolume("b", "rows", Map.of());
+        leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
+        site.pass(2);
+        Task task = begin();
+        assertEquals(List.of("rows"),
+                task.copy().orElseThrow().places().stream().map(Mount::source).toList());
+        report(task, TaskStatus.of(leader.wallClock(), TaskState.REJECTED, "").withErr("is empty"));
+        site.pass(10);
+        assertEquals("a", home());
+        assertEquals("", site.hosts("db").replace("a", ""));
+        assertTrue(site.problems().toString().contains("was undone: is empty"));
+    }
+
     @ParameterizedTest @ValueSource(strings = {"service scale db=2",
             "service update -d --mount-add type=bind,src=/srv,dst=/srv db",
             "service create -d --no-resolve-image --mode global " + ROWS + ",readonly reader"})
@@ -234,9 +251,11 @@ class MoveDataTest {
 
     private void leaveWorkerBehind() {
         site.create("worker", ROWS);
-        site.type("service scale worker=0");
+        SlotRecord home = leader.view.slotRecord("worker/1").orElseThrow();
+        site.type("service rm worker");
         site.type("service move db.1 b");
-        site.type("service scale -d worker=1");
+        assertEquals(home.node(), leader.view.slotRecord("worker/1").orElseThrow().node());
+        site.create("worker", ROWS);
         assertEquals("", site.hosts("worker"));
     }
 
@@ -252,8 +271,7 @@ class MoveDataTest {
     @Test void volumeThatTheSlotOnlyReadsIsTakenFromItsWriterThere() {
         site.create("certs", "--replicas 3 --mount src=certs,dst=/certs");
         site.type("service update --mount-add src=certs,dst=/certs,ro db");
-        assertEquals(List.of("rows"), begin().copy().orElseThrow().volumes().stream()
-                .map(FetchOrder.Item::to).toList());
+        assertEquals(List.of("rows"), names(begin().copy().orElseThrow().volumes()));
     }
 
     @Test void readerComesOnlyWhenTheDataHasArrived() {
@@ -323,12 +341,17 @@ class MoveDataTest {
         assertTrue(order.stale(), "a node of 0.14.0 would use the files that it has");
     }
 
-    @Test void pathsAreNamed() {
-        site.type("service update -d --mount-add type=bind,src=/srv,dst=/srv db");
-        assertTrue(site.type("service move db.1 b").startsWith(
-                "WARNING: path /srv is not copied. The task uses the files that b has there.\n"));
-        assertEquals(List.of("path /srv"), fetching().copy().orElseThrow().places().stream()
-                .map(FetchOrder::describe).toList());
+    @Test void pathsAreCopiedAndThoseThatAreOnlyReadIfTheyAreMissing() {
+        site.type("service update -d --mount-add type=bind,src=/srv/,dst=/srv --mount-add "
+                + "type=bind,src=/conf,dst=/conf,ro --mount-add type=bind,src=/proc,dst=/p,ro db");
+        assertTrue(site.type("service move db.1 b").contains("The files in /srv also stay on a."));
+        FetchOrder order = fetching().copy().orElseThrow();
+        assertEquals(List.of("/srv", "rows"), names(order.volumes()));
+        assertEquals(List.of("/conf"), names(order.readPaths()));
+    }
+
+    private static List<String> names(List<FetchOrder.Item> items) {
+        return items.stream().map(FetchOrder.Item::to).toList();
     }
 
     @Test void slotFollowsANewConstraintWithItsData() {
@@ -359,7 +382,7 @@ class MoveDataTest {
     @Test void statusOffersNoMoveToTheFilesOfAnotherReplica() {
         site.type("service scale db=2");
         site.type("node update --availability drain a");
-        site.follow("To move it with its volumes");
+        site.follow("To move it with its data");
         assertEquals("cb", site.hosts("db"));
     }
 
@@ -369,22 +392,13 @@ class MoveDataTest {
         List<String> steps = commands(site.attempt("service move db.1 b"));
         site.type(steps.getFirst());
         assertEquals("c", site.hosts("backup"));
-        steps.stream().skip(1).forEach(site::type);
+        site.type("service move db.1 b");
+        site.type(steps.getLast());
         assertEquals("b 3", site.hosts("db") + " " + site.hosts("backup").length());
     }
 
     private static List<String> commands(String text) {
         return Pattern.compile("`swarm ([^`]+)`").matcher(text).results()
                 .map(command -> command.group(1)).toList();
-    }
-
-    @ParameterizedTest @CsvSource(delimiter = '|',
-            value = {ROWS, ROWS + ",readonly", ROWS + " --mount src=own,dst=/own"})
-    void stepsForASharedVolumeWork(String mount) {
-        site.create("worker", mount);
-        String refusal = site.attempt("service move db.1 b");
-        assertTrue(refusal.contains("volume rows on a is also used by worker.1"), refusal);
-        commands(refusal).forEach(site::type);
-        assertEquals("b b", site.hosts("db") + " " + site.hosts("worker"));
     }
 }

@@ -185,6 +185,17 @@ final class VolumePlacementTest {
         assertEquals("a a", site.hosts("db1") + " " + site.hosts("cron"));
     }
 
+    @Test void serviceDoesNotReturnToAHomeWhoseSharedVolumeWasMadeAnewElsewhere() {
+        VolumeSite site = withDatabase();
+        site.create("cron", WRITE + " --mount src=spool,dst=/spool");
+        site.type("service rm db1 cron");
+        site.removeVolume("c", "rows");
+        site.pass(2);
+        site.createOn("a", "db2", WRITE);
+        site.create("cron", WRITE + " --mount src=spool,dst=/spool");
+        assertEquals("a ", site.hosts("db2") + " " + site.hosts("cron"));
+    }
+
     @Test void pinnedReaderWithAHostPortIsUpdatedOnItsNode() {
         VolumeSite site = withDatabase();
         site.create("web",

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -112,7 +113,7 @@ class WorkerAccessTest {
 
     @Test void workerGetsNoVolumeWithoutAMove() throws IOException {
         assertRefused("no move brings volume rows to this node",
-                new RpcRequest.PullVolume(new TaskId("task"), "rows"));
+                new RpcRequest.PullVolume(new TaskId("task"), "rows", Optional.empty()));
     }
 
     @Test void workersOwnDaemonAnswersNoRequestAboutTheSwarm() throws IOException {

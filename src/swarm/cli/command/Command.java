@@ -39,10 +39,11 @@ public record Command(String name, String arguments, String purpose, Action acti
     void checkCount(int count) throws CommandException {
         boolean any = arguments.contains("...");
         int least = 0;
+        int most = arguments.isEmpty() ? 0 : arguments.split(" ").length;
         for (String word : arguments.split(" ")) {
             least += word.isEmpty() || word.startsWith("[") ? 0 : 1;
         }
-        if (count < least || count > least && !any) {
+        if (count < least || count > most && !any) {
             throw CommandException.of("swarm: '" + name + "' "
                     + (least == 0 ? "accepts no arguments"
                     : "requires " + (any ? "at least " : "") + least + " argument") + "\n\n"

@@ -148,6 +148,7 @@ public final class ApiRouter {
             case "GET nodes" -> NodeApi.list(request);
             case "GET nodes/*" -> NodeApi.inspect(id);
             case "GET nodes/*/slots" -> SlotApi.list(id, request.flag("all"));
+            case "GET nodes/*/moves" -> SlotApi.moves(id, request);
             case "DELETE nodes/*" -> NodeApi.remove(id, request.flag("force"));
             case "POST nodes/*/update" -> NodeApi.update(id, request);
             case "GET services" -> ServiceApi.list(request);

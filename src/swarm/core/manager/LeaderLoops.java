@@ -12,6 +12,7 @@ import swarm.core.orchestrator.RestartRate;
 import swarm.core.orchestrator.SlotReaper;
 import swarm.core.orchestrator.TaskReaper;
 import swarm.core.orchestrator.Updater;
+import swarm.core.scheduler.DrainMoves;
 import swarm.core.scheduler.Scheduler;
 import swarm.core.store.ControlLoop;
 import swarm.core.volumes.HomeLoop;
@@ -25,7 +26,7 @@ public final class LeaderLoops {
     /// run, then the scheduler, and clean-up last.
     public static List<ControlLoop> inOrder(VolumeLoop volumes) {
         RestartRate rate = new RestartRate();
-        return List.of(volumes, new HomeLoop(), new ConstraintEnforcer(),
+        return List.of(volumes, new HomeLoop(), new DrainMoves(), new ConstraintEnforcer(),
                 new ReplicatedLoop(rate), new GlobalLoop(rate), new JobLoop(rate),
                 new Updater(), new Rebalancer(), new Scheduler(),
                 new TaskReaper(), new SlotReaper(), new DependencyReaper(), new RootRotation());

@@ -12,8 +12,8 @@ import java.util.zip.CRC32;
 /// `slot` has taken the data to the host `hostname`. The data has `left` the node, or reached it.
 ///
 /// The *subject* of a note is a volume, or the slot's key. The key stands for all data of that
-/// slot: for its paths, and for a volume that other slots keep on the old node. A path is no
-/// subject, because unrelated services name the same.
+/// slot: for its paths, and for a volume that other slots keep on the old node. Unrelated
+/// services name the same path, so it is a subject only for the readers that have moved with it.
 public record MoveNote(boolean left, String slot, String hostname, Generation generation) {
     /// The note for a copy that version 0.14.0 or an earlier one has marked as stale.
     public static final MoveNote EARLIER = new MoveNote(true, "", "", new Generation(0, 1));

@@ -7,7 +7,7 @@ import swarm.core.planner.Action.Step;
 import swarm.core.planner.Action.Wait;
 
 /// A move that takes the slot's data along to `target`. `task` is the candidate that fetches the
-/// data there; empty until it is created.
+/// data there; empty until it is created. Data that `isRestored` there needs nothing of the home.
 ///
 /// ```text
 /// the candidate    step     then
@@ -18,13 +18,19 @@ import swarm.core.planner.Action.Wait;
 ///
 /// Invariant: the home stays until ARRIVE, and no task starts before that. So UNDO_MOVE has
 /// nothing to restore, and a copy is never older than the data at the home. A move has one attempt.
-public record Relocation(NodeId target, Optional<TaskId> task) {
+public record Relocation(NodeId target, Optional<TaskId> task, boolean isRestored) {
+    public Relocation withTask(Optional<TaskId> next) {
+        return new Relocation(target, next, isRestored);
+    }
+
     /// Returns whether the move has to be undone.
     boolean hasFailed(SlotPlan slot, Facts facts) {
         boolean needsData = facts.service().wantsSlot() && !slot.isFinished()
                 && facts.own().hasHome() && facts.next().hasHome();
-        boolean hasNodes = !facts.nodes().get(slot.home().orElseThrow().node()).isLost()
-                && facts.nodes().get(target).keepsTasks() && !facts.next().excludes(target);
+        boolean hasSource =
+                isRestored || !facts.nodes().get(slot.home().orElseThrow().node()).isLost();
+        boolean hasNodes = hasSource && facts.nodes().get(target).keepsTasks()
+                && !facts.next().excludes(target);
         return !needsData || !hasNodes || task.isPresent() && !candidateGoesOn(slot, facts);
     }
 
@@ -46,6 +52,9 @@ public record Relocation(NodeId target, Optional<TaskId> task) {
         }
         if (candidate.is(Facts.Stage.PREPARING)) {
             return Wait.FOR_PREPARATION;
+        }
+        if (isRestored && candidate.is(Facts.Stage.PREPARED)) {
+            return Step.ARRIVE;
         }
         if (facts.current().exists()) {
             return Step.STOP;

@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Slot;
+import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
+import swarm.core.slots.MoveGroup;
 import swarm.core.slots.SlotState;
 
 /// Asks the scheduler's filters before a slot is moved, so that a move which cannot happen now is
@@ -20,6 +22,27 @@ public final class MoveCheck {
 
     public MoveCheck(SlotState slot) {
         this(slot, node -> withOtherSlots(node, slot));
+    }
+
+    /// Returns why one of the slots that move together cannot go to the node, with the remedy.
+    public static Optional<String> refusalOfPartner(MoveGroup group) {
+        NodeInfo usage = new NodeInfo(group.target());
+        SlotState first = group.members().getFirst();
+        first.view().tasksOn(group.target().id()).stream()
+                .filter(task -> task.wanted() && !Slot.of(task).equals(first.slot()))
+                .forEach(usage::add);
+        usage.reserve(first.nextTask());
+        for (SlotState partner : group.partners()) {
+            Optional<String> refusal = new MoveCheck(partner, _ -> usage).refusal(group.target());
+            if (refusal.isPresent()) {
+                return Optional.of(SlotRecord.name(partner.nextTask()) + " uses the same data, and "
+                        + "cannot go along: " + refusal.get());
+            }
+            if (partner.isLive() && !partner.finished()) {
+                usage.reserve(partner.nextTask());
+            }
+        }
+        return Optional.empty();
     }
 
     /// For the scheduler, which knows the `usage` of each node without reading its tasks.

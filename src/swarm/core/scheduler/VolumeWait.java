@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import swarm.core.model.FetchOrder;
+import swarm.core.model.MoveNote;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Phrases;
@@ -13,6 +15,7 @@ import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
+import swarm.core.slots.DataHomes;
 import swarm.core.slots.SlotState;
 import swarm.core.slots.SlotStorage;
 import swarm.core.store.View;
@@ -39,11 +42,16 @@ record VolumeWait(VolumeChoice choice, View view) {
     /// The task cannot have the home of one of its volumes.
     Problem forMissedHome(SortedMap<NodeId, NodeInfo> nodes) {
         SlotRecord home = choice.missed().getFirst();
-        boolean isRemoved = view.node(home.node()).isEmpty();
+        Optional<String> loss = view.node(home.node()).isEmpty()
+                ? Optional.of("the node was removed")
+                : home.volumes().stream()
+                        .flatMap(name -> new DataHomes(view).note(home.node(), name).stream())
+                        .filter(MoveNote::left).map(MoveNote::cause).findFirst();
         return Problem.Kind.DATA_AWAITED.about(home.hostname(), "waiting for data on "
                 + SlotRecord.describe(home.hostname(), home.sources()) + ": "
-                + (isRemoved ? "the node was removed" : "the task may not run there"))
-                .withRemedy((isRemoved ? "It follows when " + home.slotName() + " has a new home. "
+                + loss.orElse("the task may not run there"))
+                .withRemedy((loss.isPresent()
+                        ? "It follows when " + home.slotName() + " has a new home. "
                         : "Change its constraints. ") + waysOut(nodes, home.node()));
     }
 
@@ -133,8 +141,7 @@ record VolumeWait(VolumeChoice choice, View view) {
     private static String describe(List<NodeVolume> offer) {
         String hosts = offer.stream().map(copy -> host(copy.node())).sorted().limit(HOSTS_MAX)
                 .collect(Collectors.joining(", "));
-        String name = offer.getFirst().name();
-        return (name.startsWith("/") ? "path " : "volume ") + name + " is on " + hosts
+        return FetchOrder.describe(offer.getFirst().name()) + " is on " + hosts
                 + (offer.size() > HOSTS_MAX ? " and more" : "");
     }
 

@@ -1,14 +1,17 @@
 package swarm.core.slots;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import swarm.core.model.Generation;
+import swarm.core.model.Mount;
 import swarm.core.model.MoveNote;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.Service;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
@@ -73,9 +76,40 @@ public record DataHomes(View view) {
 
     /// Returns whether a task's data has left its node since it was placed there.
     boolean outdates(Task task) {
-        return task.generation().isPresent() && view.nodeOf(task).stream()
+        boolean readsOldPath = task.nodeId().stream().anyMatch(node -> followedPaths(task).stream()
+                .anyMatch(path -> isOld(node, path)));
+        return readsOldPath || task.generation().isPresent() && view.nodeOf(task).stream()
                 .flatMap(node -> notes(node.id(), subjects(task, node)))
                 .anyMatch(note -> note.outdates(task));
+    }
+
+    /// Returns the paths that a task only reads, and that have moved with their readers to a node
+    /// which it may have. It goes there too, unless it has a home of its own.
+    public List<String> followedPaths(Task task) {
+        List<String> paths = new ArrayList<>();
+        for (Mount mount : task.slot() > 0 ? task.spec().mounts() : List.<Mount>of()) {
+            String path = mount.readOnly() ? mount.hostPath().orElse("") : "";
+            for (; path.startsWith("/"); path = path.substring(0, path.lastIndexOf('/'))) {
+                paths.add(path);
+            }
+        }
+        return paths.stream().filter(path -> !readersNodes(task, path).isEmpty())
+                .filter(_ -> view.slotRecord(SlotRecord.key(task)).flatMap(SlotRecord::home)
+                        .isEmpty())
+                .filter(_ -> view.service(task.serviceId()).map(Service::spec)
+                        .filter(Storage::followsVolumes).isPresent()).toList();
+    }
+
+    /// Returns the homes that a path has reached by a move, and that a task may have.
+    public List<Node> readersNodes(Task task, String path) {
+        return view.slotRecordsWith(path).stream().map(SlotRecord::node).distinct()
+                .filter(node -> hasArrived(node, path)).flatMap(node -> view.node(node).stream())
+                .filter(task.spec()::allows).toList();
+    }
+
+    /// Returns whether the last move of some data has brought it to a node.
+    public boolean hasArrived(NodeId node, String subject) {
+        return note(node, subject).filter(note -> !note.left()).isPresent();
     }
 
     /// Returns why a task would lack data at its slot's home; empty if all of it is there.
@@ -108,20 +142,25 @@ public record DataHomes(View view) {
     }
 
     /// Returns the home of another service whose volume a task would miss on the `offered` nodes.
+    /// If all homes are old, as after a restore, it misses one until the operator has chosen.
     public Optional<SlotRecord> missed(Task task, VolumeUse use, Predicate<Node> offered) {
-        List<SlotRecord> homes = of(use.name());
+        List<SlotRecord> homes =
+                of(use.name()).stream().filter(home -> !isDeleted(home, use.name())).toList();
         if (homes.stream().anyMatch(home -> view.node(home.node()).filter(offered).isPresent())) {
             return Optional.empty();
         }
-        return homes.stream().filter(home -> !home.serviceName().equals(task.serviceName()))
+        Stream<SlotRecord> awaited = !homes.isEmpty() ? homes.stream()
+                : view.slotRecordsWith(use.name()).stream()
+                        .filter(home -> view.service(home.service()).isPresent());
+        return awaited.filter(home -> !home.serviceName().equals(task.serviceName()))
                 .filter(home -> isLocal(task, home.node(), use.name()))
-                .filter(home -> !isKeptApart(task, use, home) && !isDeleted(home, use.name()))
-                .findFirst();
+                .filter(home -> !isKeptApart(task, use, home)).findFirst();
     }
 
     /// A removed service keeps its home for its other volumes and paths.
     private boolean isDeleted(SlotRecord home, String volume) {
-        return !hasService(home) && view.node(home.node()).filter(Node::listsVolumes).isPresent()
+        return view.service(home.service()).isEmpty()
+                && view.node(home.node()).filter(Node::listsVolumes).isPresent()
                 && !stored(home.node(), volume).isReported();
     }
 

@@ -17,16 +17,21 @@ import swarm.core.store.View;
 
 /// The [MoveNote]s that are stored when a `slot` gets the home `to` for a `task`. An old copy there
 /// is the data from now on. Unless the slot `takesData`, other slots keep the volumes that it
-/// leaves.
-public record NewHome(SlotState slot, Task task, Node to, boolean takesData) {
+/// leaves. Of its paths, only the `followed` ones get notes, and those that have one.
+public record NewHome(SlotState slot, Task task, Node to, boolean takesData,
+        List<String> followed) {
+    public NewHome(SlotState slot, Task task, Node to, boolean takesData) {
+        this(slot, task, to, takesData, List.of());
+    }
+
     /// Returns the records with their new notes; none for the first home of new data.
     public List<Volume> notes() {
         SlotRecord before = slot.record();
         List<String> left = moving(before.sources());
         List<String> reached = new ArrayList<>(moving(SlotRecord.sources(task, to)));
         reached.addAll(revived());
-        task.copy().filter(_ -> takesData)
-                .ifPresent(order -> order.volumes().forEach(item -> reached.add(item.to())));
+        task.copy().filter(_ -> takesData).stream().flatMap(order -> order.volumes().stream())
+                .filter(item -> !item.isPath()).forEach(item -> reached.add(item.to()));
         long epoch = slot.view().cluster().orElseThrow().epoch().number();
         Generation next = homes().newest(to.id(), reached).next(homes().newest(before.node(), left)
                 .next(new Generation(epoch, slot.view().index())));
@@ -63,7 +68,9 @@ public record NewHome(SlotState slot, Task task, Node to, boolean takesData) {
         NodeId home = slot.record().node();
         boolean isDropped = slot.record().sources().contains(source) && slot.view().node(home)
                 .filter(node -> !SlotRecord.sources(task, node).contains(source)).isPresent();
-        boolean isKept = source.startsWith("/") || !takesData && hasOtherSlot(home, source);
+        boolean isFollowed = followed.contains(source) || homes().note(home, source).isPresent();
+        boolean isKept =
+                source.startsWith("/") && !isFollowed || !takesData && hasOtherSlot(home, source);
         return isDropped || isKept || !homes().isLocal(task, home, source);
     }
 

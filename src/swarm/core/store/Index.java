@@ -64,6 +64,9 @@ enum Index {
             each(network.attachments(), attachment -> Key.of(attachment.node().text())))),
     SLOTS_BY_HOME(of(SlotRecord.class, slot ->
             slot.home().map(node -> List.of(Key.of(node.text()))).orElse(List.of()))),
+    /// Slots whose move is in progress, by their home.
+    SLOTS_BY_MOVE(of(SlotRecord.class, slot ->
+            when(slot.pendingMove().isPresent(), slot.node().text()))),
     SLOTS_BY_TRANSFER(of(SlotRecord.class, slot ->
             slot.transfer().map(step -> List.of(Key.of(step.order()))).orElse(List.of()))),
     /// Volumes, the homes with them, and their tasks that have not ended: by name, node and kind.

@@ -287,6 +287,11 @@ public final class View {
         return slotRecordTable().find(Index.SLOTS_BY_HOME, Key.of(node.text()));
     }
 
+    /// Returns those of them that have a move in progress.
+    public List<SlotRecord> movesFrom(NodeId node) {
+        return slotRecordTable().find(Index.SLOTS_BY_MOVE, Key.of(node.text()));
+    }
+
     /// Returns the records of the slots that a rebalance has yet to move, in its order.
     public Stream<SlotRecord> transfers() {
         return slotRecordTable().between(Index.SLOTS_BY_TRANSFER, Key.of(0),

@@ -1,91 +1,116 @@
 package swarm.core.volumes;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.stream.Stream;
+import swarm.core.model.FetchOrder;
+import swarm.core.model.FileQuery;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
+import swarm.core.model.RestartPolicy;
 import swarm.core.model.Slot;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
+import swarm.core.model.TemplateExpansion;
 import swarm.core.model.Volume;
-import swarm.core.model.FetchOrder;
 import swarm.core.planner.Action;
 import swarm.core.slots.SlotFacts;
 import swarm.core.slots.SlotRelocation;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 
-/// The leader's answer to a node that asks for a volume of another node. It gets one only for its
-/// task in a stored move, and only while nothing else has the volume.
+/// The leader's answer to a node that asks for a volume or a path of another node. It gets one only
+/// for its task in a stored move, and only while nothing else has that data.
 public sealed interface CopyGrant {
-    /// The node may have the volume of this name on `source`.
+    /// The node may have the volume or path of this name on `source`.
     record Granted(NodeId source, String volume) implements CopyGrant { }
 
-    /// The slot's old task has yet to end. The node asks again.
+    /// The old tasks have yet to end. The node asks again.
     record NotYet() implements CopyGrant { }
 
     record Refused(String reason) implements CopyGrant { }
 
-    /// Decides about a volume, by its name on the `asker`.
-    static CopyGrant of(View view, NodeId asker, TaskId id, String volume) {
+    /// Decides about the files of a volume or a path, or a `query`, by its name on the `asker`.
+    static CopyGrant of(View view, NodeId asker, TaskId id, String volume,
+            Optional<FileQuery> query) {
         Optional<Task> task =
                 view.task(id).filter(found -> found.nodeId().equals(Optional.of(asker)));
         Optional<SlotState> slot = task.flatMap(found -> view.service(found.serviceId())
                 .map(service -> SlotState.of(service, Slot.of(found), view)));
-        Optional<FetchOrder.Item> item = slot.flatMap(found -> new SlotRelocation(found).task())
-                .filter(fetching -> fetching.id().equals(id)).flatMap(Task::copy).stream()
-                .flatMap(copy -> copy.volumes().stream()).filter(each -> each.to().equals(volume))
-                .findFirst();
-        if (item.isEmpty()) {
-            return new Refused("no move brings volume " + volume + " to this node");
+        Optional<FetchOrder> order = slot.flatMap(found -> new SlotRelocation(found).task())
+                .filter(fetching -> fetching.id().equals(id)).flatMap(Task::copy)
+                .filter(copy -> query.isPresent() || !copy.onlyCompares());
+        Optional<FetchOrder.Item> item = order.stream().flatMap(copy -> copy.items().stream())
+                .filter(each -> each.to().equals(volume)).findFirst();
+        Optional<Node> home = slot.flatMap(found -> view.node(found.record().node()));
+        if (item.isEmpty() || home.isEmpty()) {
+            return new Refused("no move brings " + FetchOrder.describe(volume) + " to this node");
         }
         Optional<String> obstacle =
-                obstacle(slot.get(), item.get(), view.node(asker).orElseThrow());
+                obstacle(slot.get(), order.get(), view.node(asker).orElseThrow());
         if (obstacle.isPresent()) {
             return new Refused(obstacle.get());
         }
-        NodeId home = slot.get().record().node();
-        boolean isDue = SlotFacts.untimed(slot.get()).planner().decide() == Action.Wait.FOR_COPY
-                && view.tasksWithVolume(item.get().from(), home).stream()
-                        .noneMatch(Task::occupiesNode);
-        return isDue ? new Granted(home, item.get().from()) : new NotYet();
+        boolean isDue = query.filter(FileQuery::early).isPresent()
+                || SlotFacts.untimed(slot.get()).planner().decide() == Action.Wait.FOR_COPY
+                        && users(order.get(), home.get(), view).noneMatch(CopyGrant::mayRun);
+        return isDue ? new Granted(home.get().id(), item.get().from()) : new NotYet();
     }
 
-    /// Returns who else has a volume that is to be copied, with the steps that free it.
-    static Optional<String> obstacle(SlotState slot, FetchOrder.Item item, Node target) {
+    private static boolean mayRun(Task task) {
+        return task.mayStart() || !task.wanted();
+    }
+
+    /// The tasks of a global service cannot move. They count only with a volume, because many write
+    /// to the parent of some path, and never to the path itself.
+    private static Stream<Task> users(FetchOrder order, Node home, View view) {
+        return view.tasksOn(home.id()).stream().filter(Task::occupiesNode)
+                .filter(task -> TemplateExpansion.mounts(task, home).stream()
+                        .filter(mount -> task.slot() > 0 || mount.isNamedLocalVolume())
+                        .anyMatch(order::concerns));
+    }
+
+    /// Returns who has the data of a move and cannot go along, with the remedy.
+    static Optional<String> obstacle(SlotState slot, FetchOrder order, Node target) {
         View view = slot.view();
-        NodeId home = slot.record().node();
-        String where = "volume " + item.from() + " on " + slot.record().hostname();
-        if (view.volume(home, item.from()).flatMap(Volume::driver).filter(Volume.Driver::busy)
-                .isPresent()) {
-            return Optional.of("a container that is not a task has " + where + ". Stop it first; "
-                    + "`docker ps -f volume=" + item.from() + "` lists it there");
+        Node home = view.node(slot.record().node()).orElseThrow();
+        List<Task> others = new ArrayList<>(users(order, home, view).toList());
+        for (FetchOrder.Item item : order.volumes()) {
+            if (view.volume(home.id(), item.from()).flatMap(Volume::driver)
+                    .filter(Volume.Driver::busy).isPresent()) {
+                return Optional.of("a container that is not a task has volume " + item.from()
+                        + " on " + slot.record().hostname() + ". Stop it first; `docker ps -f "
+                        + "volume=" + item.from() + "` lists it there");
+            }
+            others.addAll(view.tasksWithVolume(item.to(), target.id()));
         }
-        List<Task> there = others(slot, item.to(), target.id());
-        List<Task> replicated = there.stream().filter(task -> task.slot() > 0).toList();
-        if (!replicated.isEmpty()) {
-            return Optional.of("volume " + item.to() + " on that node is used by "
-                    + names(replicated) + "; choose another node");
-        }
-        List<Task> others =
-                Stream.concat(others(slot, item.from(), home).stream(), there.stream()).toList();
-        return others.isEmpty() ? Optional.empty() : Optional.of(where + " is also used by "
-                + names(others) + ". " + new FreeingSteps(slot, others, target).text());
+        return others.stream().filter(Task::wanted)
+                .filter(task -> !Slot.of(task).equals(slot.slot()) && !order.onlyCompares())
+                .flatMap(task -> whyNotAlong(task, home, target).stream()).findFirst();
     }
 
-    /// A task that is stopping is no obstacle, but is awaited.
-    private static List<Task> others(SlotState slot, String volume, NodeId node) {
-        return slot.view().tasksWithVolume(volume, node).stream()
-                .filter(task -> task.wanted() && task.occupiesNode())
-                .filter(task -> !Slot.of(task).equals(slot.slot())).toList();
+    private static Optional<String> whyNotAlong(Task task, Node home, Node target) {
+        if (task.slot() == 0) {
+            return Optional.of("the global service " + task.serviceName() + " uses its volume. Run "
+                    + excluding(task, " --constraint-add ", home, target) + " first, and "
+                    + excluding(task, " --constraint-rm ", home, target) + " after the move");
+        }
+        String name = SlotRecord.name(task);
+        if (task.isOn(target)) {
+            return Optional.of(name + " uses a volume of the same name on that node; choose "
+                    + "another node");
+        }
+        boolean runsOnce = task.jobIteration().isPresent()
+                || task.spec().restart().conditionOrAny() == RestartPolicy.Condition.NONE;
+        return Optional.of(name + " also uses its data, and must not be interrupted. Let it "
+                + "finish, or remove it").filter(_ -> runsOnce && task.mayStart());
     }
 
-    private static String names(List<Task> tasks) {
-        return String.join(", ", new TreeSet<>(tasks.stream()
-                .map(task -> task.slot() > 0 ? SlotRecord.name(task) : task.serviceName())
-                .toList()));
+    /// If that leaves the service no node, its update would wait for a task without `-d`.
+    private static String excluding(Task task, String flag, Node home, Node target) {
+        return "`swarm service update -d" + flag + "node.id!=" + home.key() + flag + "node.id!="
+                + target.key() + " " + task.serviceName() + "`";
     }
 }

@@ -124,7 +124,7 @@ public final class HomeLoop implements ControlLoop {
     }
 
     private static Stream<Volume> unneededNotes(SlotRecord former, View view) {
-        return Stream.concat(Stream.of(former.key()), former.volumes().stream())
+        return Stream.concat(Stream.of(former.key()), former.sources().stream())
                 .filter(subject -> !new DataHomes(view).isRecorded(subject))
                 .flatMap(subject -> view.nodesWithVolume(subject).stream()
                         .flatMap(node -> view.volume(node.id(), subject).stream()))

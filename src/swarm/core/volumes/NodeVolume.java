@@ -68,9 +68,9 @@ public record NodeVolume(String name, Node node, View view) {
 
     /// Returns whether a move is bringing the data here, and may still be undone.
     boolean isBeingFetched() {
-        return homes().findAny().isEmpty()
-                && tasks().anyMatch(task -> task.wanted() && task.copy().isPresent()
-                        && !task.mayStart());
+        return tasks().filter(task -> task.wanted() && task.copy().isPresent())
+                .flatMap(task -> view.slotRecord(SlotRecord.key(task)).stream())
+                .anyMatch(slot -> slot.pendingMove().isPresent());
     }
 
     /// Returns whether only tasks without a home mount this copy, and the volume is elsewhere too.

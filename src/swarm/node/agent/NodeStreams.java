@@ -6,7 +6,6 @@ import swarm.core.agent.ContainerLabels;
 import swarm.core.protocol.AgentMessage;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.io.engine.docker.DockerImages;
-import swarm.io.engine.docker.VolumeSender;
 import swarm.io.transport.LinkStream;
 import swarm.io.transport.StreamSender;
 import swarm.io.wire.Dialer;
@@ -58,7 +57,7 @@ public final class NodeStreams implements AutoCloseable {
     public void send(AgentMessage.SendVolume order) {
         streams.execute(() -> streams.deliver(order.addr(), order.stream(), link -> {
             if (docker.isPresent()) {
-                new VolumeSender(docker.get().api()).send(order.volume(), link::send);
+                docker.get().fetches().sender().send(order.volume(), order.query(), link::send);
             }
         }));
     }

@@ -10,6 +10,7 @@ import swarm.core.store.View;
 import swarm.core.volumes.CopyGrant;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Link;
+import swarm.json.Since;
 import swarm.runtime.Time;
 
 /// Passes a volume from a slot's home to the node of its next task. It runs on the leader, which
@@ -22,13 +23,19 @@ public record VolumeForwarder(StreamBroker streams, Supplier<View> views) {
     ///
     /// @throws IOException if the volume was cut short
     public RpcReply serve(View view, Link asker, RpcRequest.PullVolume pull) throws IOException {
-        return switch (CopyGrant.of(view, asker.peerNode(), pull.task(), pull.volume())) {
+        // COMPAT(0.16.0): remove; a node of 0.14.0 would take a path for the name of a volume
+        if (pull.volume().startsWith("/") && asker.release() < Since.RELEASE) {
+            return RpcReply.error(403, "that node runs an older version; upgrade it first");
+        }
+        return switch (CopyGrant.of(view, asker.peerNode(), pull.task(), pull.volume(),
+                pull.query())) {
             case CopyGrant.Refused(String reason) -> RpcReply.error(403, reason);
             case CopyGrant.NotYet _ -> RpcReply.error(TOO_EARLY, "the old task has yet to end");
             case CopyGrant.Granted grant -> {
                 asker.sendHeartbeats();
                 boolean sent = streams.receive(List.of(grant.source()),
-                        (stream, addr) -> new AgentMessage.SendVolume(stream, addr, grant.volume()),
+                        (stream, addr) -> new AgentMessage.SendVolume(stream, addr, grant.volume(),
+                                pull.query()),
                         4 * view.settings().timeouts().requestMs(),
                         source -> pass(source, asker, pull));
                 yield sent ? RpcReply.Result.DONE : RpcReply.error(409,

@@ -3,7 +3,9 @@ package swarm.node.volumes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import swarm.core.model.FileQuery;
 import swarm.core.model.TaskId;
 import swarm.core.protocol.RpcReply;
 import swarm.core.protocol.RpcRequest;
@@ -23,16 +25,16 @@ public record VolumeReceiver(Supplier<Dialer> dialers, Supplier<List<String>> ma
     private static final long LEADER_MS = 30_000;
 
     /// See [swarm.io.engine.docker.VolumeFetches.Leader#pull].
-    public boolean pull(TaskId task, String volume, IoConsumer<HttpClient.Parts> reader)
-            throws IOException {
+    public boolean pull(TaskId task, String volume, Optional<FileQuery> query,
+            IoConsumer<HttpClient.Parts> reader) throws IOException {
         List<Link> open = new ArrayList<>();
         try {
             new LeaderRpc((attempt, request) -> {
                 open.add(dialers.get().dial(attempt.addr(), Protocol.ASK, Dialer.CONNECT_MS));
                 open.getLast().expectHeartbeats();
                 return RpcClient.ask(open.getLast(), request, Deadline.NEVER);
-            }, Time.now() + LEADER_MS).ask(managers.get(), new RpcRequest.PullVolume(task, volume),
-                    RpcReply.Result.class);
+            }, Time.now() + LEADER_MS).ask(managers.get(),
+                    new RpcRequest.PullVolume(task, volume, query), RpcReply.Result.class);
             reader.accept(() -> next(open.getLast()));
             return true;
         } catch (HttpException refused) {
@@ -45,10 +47,8 @@ public record VolumeReceiver(Supplier<Dialer> dialers, Supplier<List<String>> ma
         }
     }
 
-    /// Pauses for each frame, like the [VolumeForwarder].
     private static byte[] next(Link leader) throws IOException {
         try {
-            Time.pause(1);
             return leader.receive();
         } catch (IOException lost) {
             throw new IOException("the link to that node or to the leader was lost", lost);

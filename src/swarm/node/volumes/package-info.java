@@ -1,4 +1,4 @@
-/// Carries a volume from node to node, through the leader, for `service move`.
+/// Carries a volume or a path from node to node, through the leader, for `service move`.
 ///
 /// [swarm.core.volumes.CopyGrant] decides who gets one. `engine.docker` reads and writes it.
 ///

@@ -105,7 +105,7 @@ class AgentMessageTest {
                 new AgentMessage.KeepNotes(List.of("new"), List.of("old")),
                 new AgentMessage.StillRouted("s", List.of(new TaskId("t1"))),
                 new AgentMessage.ServeContainer("stream", "10.0.0.2:2377", "node1"),
-                new AgentMessage.SendVolume("stream", "10.0.0.2:2377", "rows"),
+                new AgentMessage.SendVolume("stream", "10.0.0.2:2377", "rows", Optional.empty()),
                 new AgentMessage.SendImage("stream", "10.0.0.2:2377", "app:1", false),
                 new AgentMessage.AssignChanges("s", 2, List.of(full("t1", 1)),
                         List.of(new TaskId("t3"))));

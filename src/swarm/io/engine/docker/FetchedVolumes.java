@@ -2,9 +2,11 @@ package swarm.io.engine.docker;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,9 +21,10 @@ import swarm.core.model.Mount;
 import swarm.core.model.Volume;
 import swarm.http.Request;
 import swarm.json.Json;
+import swarm.runtime.BlockingCalls;
 
 /// The volumes that this node has made for a move, until a task starts on them. Each has the id of
-/// the move's task as a label, and an empty file in `dir` has the state of them all:
+/// the move's task as a label, and a file in `dir` has the state of them all:
 ///
 /// ```text
 /// file         the volumes                 they are
@@ -30,16 +33,20 @@ import swarm.json.Json;
 /// none         were started on             the user's, like any other
 /// ```
 ///
+/// The file has a line for each [StagedCopy] of a path. It is deleted with the partial volumes, and
+/// published when they are whole.
+///
 /// Invariants: the file is durable before the first volume exists. A partial volume is not
 /// reported, and no container starts on it. No other is deleted, because a container that is not a
 /// task may have written to it. A file is used because a label cannot change, and a prune would
 /// remove a container or a further volume.
 final class FetchedVolumes {
-    static final String UNFINISHED = "one of its volumes is an unfinished copy of `swarm service "
+    static final String UNFINISHED = "some of its data is an unfinished copy of `swarm service "
             + "move`, which is still being written or cannot be removed";
     private static final String PARTIAL = ".partial";
     private static final String WHOLE = ".whole";
 
+    private final EngineFiles files;
     private final DockerApi api;
     private final Path dir;
     private final Runnable onChange;
@@ -47,8 +54,9 @@ final class FetchedVolumes {
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
     /// `onChange` is called when volumes change their state, for which the engine has no event.
-    FetchedVolumes(DockerApi api, Path dir, Runnable onChange) {
-        this.api = api;
+    FetchedVolumes(EngineFiles files, Path dir, Runnable onChange) {
+        this.files = files;
+        this.api = files.api;
         this.dir = dir;
         this.onChange = onChange;
     }
@@ -72,10 +80,7 @@ final class FetchedVolumes {
 
     /// Creates a volume that counts as partial. The caller has the claim.
     Json.Obj create(String task, String name, SortedMap<String, String> labels) throws IOException {
-        Files.createDirectories(dir);
-        Files.write(file(task, PARTIAL), new byte[0]);
-        force(dir);
-        force(dir.getParent());
+        append(task, "");
         Json.Obj all = Json.obj();
         for (String key : labels.keySet()) {
             all = all.with(key, labels.get(key));
@@ -86,6 +91,32 @@ final class FetchedVolumes {
         return made;
     }
 
+    /// Records the partial copy of a path, before it exists. The caller has the claim.
+    void add(String task, StagedCopy copy) throws IOException {
+        append(task, Json.obj().with("Stage", copy.stage().toString())
+                .with("Target", copy.target().toString()).text() + "\n");
+    }
+
+    private void append(String task, String text) throws IOException {
+        Files.createDirectories(dir);
+        Files.writeString(file(task, PARTIAL), text, StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+        force(dir);
+        force(dir.getParent());
+    }
+
+    /// Returns a task's copies of paths that are neither published nor deleted. A line that a crash
+    /// has cut short has none.
+    List<StagedCopy> staged(String task) throws IOException {
+        Path file = file(task, isWhole(task) ? WHOLE : PARTIAL);
+        List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+        return BlockingCalls.run("staged-copies", () -> lines.stream()
+                .map(line -> Json.parseOrNull(line.getBytes(StandardCharsets.UTF_8)).asObj())
+                .filter(line -> !line.str("Target").isEmpty())
+                .map(its -> new StagedCopy(Path.of(its.str("Stage")), Path.of(its.str("Target"))))
+                .filter(StagedCopy::exists).toList());
+    }
+
     /// Throws unless the volume is the one that was created for the task.
     void requireOwn(String task, String name) throws IOException {
         if (!VolumeHolder.volume(api, name).map(FetchedVolumes::taskOf).equals(Optional.of(task))) {
@@ -93,12 +124,19 @@ final class FetchedVolumes {
         }
     }
 
-    /// Records that all volumes of a task are on the disk. The caller has the claim.
+    /// Records that all data of a task is on the disk, and publishes its paths. The caller has the
+    /// claim.
     void complete(String task) throws IOException {
         if (has(task, PARTIAL)) {
             Files.move(file(task, PARTIAL), file(task, WHOLE), StandardCopyOption.ATOMIC_MOVE);
             force(dir);
             onChange.run();
+        }
+        for (StagedCopy copy : staged(task)) {
+            BlockingCalls.run("publish", () -> {
+                copy.publish();
+                return copy;
+            });
         }
     }
 
@@ -107,6 +145,9 @@ final class FetchedVolumes {
         if (has(task, PARTIAL)) {
             for (String name : volumesOf(task)) {
                 remove(name);
+            }
+            for (StagedCopy copy : staged(task)) {
+                copy.delete();
             }
             Files.delete(file(task, PARTIAL));
         }
@@ -130,6 +171,7 @@ final class FetchedVolumes {
         if (!(listed instanceof EngineAnswer.Volumes(var all))) {
             return listed;
         }
+        files.sweep();
         TreeMap<String, Volume.Driver> finished = new TreeMap<>(all);
         for (String task : tasks()) {
             for (String name : volumesOf(task)) {
@@ -147,9 +189,10 @@ final class FetchedVolumes {
     /// Deletes the partial volumes among the mounts of a new container. Returns the refusal of that
     /// container if one is left.
     Optional<EngineAnswer> clearFor(List<Mount> mounts) throws IOException {
-        for (String task : tasksWith(mounts.stream().map(Mount::source).toList())) {
+        for (String task : tasksWith(mounts.stream()
+                .map(mount -> mount.hostPath().orElse(mount.source())).toList())) {
             sweep(task);
-            if (has(task, PARTIAL)) {
+            if (isUnfinished(task)) {
                 return Optional.of(new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, UNFINISHED));
             }
         }
@@ -165,8 +208,10 @@ final class FetchedVolumes {
         List<String> tasks = tasksWith(api.ask("/containers/" + Request.escaped(container)
                 + "/json").expect(200, 404).found().asObj().arr("Mounts").stream()
                 .map(mount -> mount.asObj().str("Name")).toList());
-        if (tasks.stream().anyMatch(task -> has(task, PARTIAL))) {
-            return false;
+        for (String task : tasks) {
+            if (isUnfinished(task)) {
+                return false;
+            }
         }
         for (String task : tasks) {
             Files.deleteIfExists(file(task, WHOLE));
@@ -176,12 +221,17 @@ final class FetchedVolumes {
         return true;
     }
 
+    private boolean isUnfinished(String task) throws IOException {
+        return has(task, PARTIAL) || !staged(task).isEmpty();
+    }
+
     private void sweep(String task) {
         if (!claim(task)) {
             return;
         }
         try {
             discard(task);
+            complete(task);
             if (volumesOf(task).isEmpty()) {
                 Files.deleteIfExists(file(task, WHOLE));
             }
@@ -195,7 +245,9 @@ final class FetchedVolumes {
     private List<String> tasksWith(List<String> volumes) throws IOException {
         TreeMap<String, Boolean> found = new TreeMap<>();
         for (String task : volumes.isEmpty() ? List.<String>of() : tasks()) {
-            found.put(task, volumesOf(task).stream().anyMatch(volumes::contains));
+            boolean hasPath = staged(task).stream().map(copy -> copy.target().toString())
+                    .anyMatch(path -> volumes.stream().anyMatch(name -> Mount.isIn(name, path)));
+            found.put(task, hasPath || volumesOf(task).stream().anyMatch(volumes::contains));
         }
         return found.keySet().stream().filter(found::get).toList();
     }

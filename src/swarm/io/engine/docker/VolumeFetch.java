@@ -1,23 +1,35 @@
 package swarm.io.engine.docker;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
-import swarm.core.model.Mount;
 import swarm.core.model.FetchOrder;
+import swarm.core.model.FileQuery;
+import swarm.core.model.Mount;
 import swarm.json.Json;
 import swarm.runtime.Deadline;
-import swarm.runtime.Subprocess;
+import swarm.runtime.IoSupplier;
 import swarm.runtime.Time;
 
-/// Gets the data for one task of a move, on a thread of its own. It first looks at what this node
-/// has, and fails before the old task is stopped if that does not fit. The volumes are whole only
-/// together, see [FetchedVolumes].
+/// Gets the data for one task of a move, on a thread of its own:
+///
+/// 1. While the old tasks run, it checks that each volume and path is vacant here and finds room,
+///    or has the source's files already. A failure so far has stopped nothing.
+/// 2. When they have ended, it copies the former, and compares the latter again.
+/// 3. It asks whether any of the data has changed meanwhile.
+///
+/// The copies are whole only together, see [FetchedVolumes].
 final class VolumeFetch {
     /// The interval of the reports, each of which is a write to the log.
     private static final long REPORT_MS = 2_000;
@@ -25,12 +37,11 @@ final class VolumeFetch {
     private static final long ASK_MS = 250;
     /// Longer than a slow disk delays the agent's next call.
     private static final long ABANDONED_MS = 60_000;
-    private static final long SYNC_S = 3_600;
     private static final long BYTES_PER_MB = 1_000_000;
 
     private final EngineCall.FetchVolumes call;
     private final String task;
-    private final DockerApi api;
+    private final EngineFiles files;
     private final FetchedVolumes copies;
     private final VolumeFetches.Leader leader;
     private final CompletableFuture<EngineAnswer> answer = new CompletableFuture<>();
@@ -42,18 +53,24 @@ final class VolumeFetch {
     private volatile long wantedUntil = Deadline.NEVER;
     /// The bytes of the present volume so far. Used by the thread.
     private long bytes;
+    /// The bytes that the vacant volumes and paths need on each file system. Used by the thread.
+    private final Map<FileStore, Long> needed = new HashMap<>();
 
-    VolumeFetch(EngineCall.FetchVolumes call, DockerApi api, FetchedVolumes copies,
+    private interface Reader<T> {
+        T read(VolumeFrames frames) throws IOException;
+    }
+
+    VolumeFetch(EngineCall.FetchVolumes call, EngineFiles files, FetchedVolumes copies,
             VolumeFetches.Leader leader) {
         this.call = call;
         this.task = call.task().text();
-        this.api = api;
+        this.files = files;
         this.copies = copies;
         this.leader = leader;
     }
 
     VolumeFetch start() {
-        Thread.ofVirtual().name("fetch-volumes").start(this::run);
+        Thread.ofPlatform().daemon().name("fetch-volumes").start(this::run);
         return this;
     }
 
@@ -102,135 +119,187 @@ final class VolumeFetch {
 
     /// A fetch is repeated after a restart of the daemon, or the loss of the prepared container.
     private void fetchAll() throws IOException {
-        if (copies.isWhole(task)) {
-            return;
-        }
-        copies.discard(task);
-        for (Mount place : call.copy().places()) {
-            requireFiles(place);
-        }
-        List<FetchOrder.Item> lacking = new ArrayList<>();
-        List<String> old = new ArrayList<>();
-        for (FetchOrder.Item item : call.copy().volumes()) {
-            if (lacks(item)) {
-                lacking.add(item);
-            } else if (item.stale()) {
-                old.add(item.to());
+        if (!copies.isWhole(task)) {
+            copies.discard(task);
+            for (Mount place : call.copy().places()) {
+                requireFiles(place);
             }
-        }
-        if (!old.isEmpty()) {
-            throw new IOException(FetchOrder.oldCopy(old));
-        }
-        for (FetchOrder.Item item : lacking) {
-            fetch(item);
+            List<FetchedItem> vacant = new ArrayList<>();
+            List<FetchedItem> filled = new ArrayList<>();
+            sort(vacant, filled);
+            requireSame(filled, true);
+            List<FetchedItem> all = Stream.concat(vacant.stream(), filled.stream()).toList();
+            List<Json.Obj> before = surveys(all);
+            requireSame(filled, false);
+            for (int i = 0; i < vacant.size(); i++) {
+                fetch(vacant.get(i), before.get(i));
+            }
+            if (!surveys(all).equals(before)) {
+                throw new IOException("a program on " + source() + " has changed the data during "
+                        + "the copy; stop it first");
+            }
         }
         copies.complete(task);
     }
 
     private void requireFiles(Mount place) throws IOException {
         String cause = "is empty there";
-        try (VolumeHolder holder = VolumeHolder.of(api, place)) {
+        try (VolumeHolder holder = files.hold(place)
+                .orElseThrow(() -> new IOException("it does not exist"))) {
             if (!holder.isEmpty()) {
                 return;
             }
         } catch (IOException unusable) {
             cause = "cannot be read there (" + unusable.getMessage() + ")";
         }
-        throw new IOException(FetchOrder.describe(place) + " is not copied, and " + cause
+        throw new IOException(FetchOrder.describe(place.source()) + " is not copied, and " + cause
                 + "; put its files there first, or add --no-copy to move without any data");
     }
 
-    /// Returns whether this node has no files of the user in a volume.
-    private boolean lacks(FetchOrder.Item item) throws IOException {
-        Optional<Json.Obj> volume = VolumeHolder.volume(api, item.to());
-        if (volume.isEmpty() || copies.isPartial(volume.get())) {
-            return true;
-        }
-        try (VolumeHolder holder = VolumeHolder.of(api, item.to())) {
-            if (!holder.isEmpty()) {
-                return false;
+    /// Adds the items that are to be copied to `vacant`, and those to compare to `filled`.
+    private void sort(List<FetchedItem> vacant, List<FetchedItem> filled) throws IOException {
+        for (FetchOrder.Item item : call.copy().items()) {
+            FetchedItem own = new FetchedItem(item, task, files, copies);
+            if (vacant.stream().anyMatch(parent -> Mount.isIn(item.to(), parent.item.to()))) {
+                continue;
+            }
+            boolean isOnlyRead = call.copy().readPaths().contains(item);
+            if (!call.copy().onlyCompares() && own.isVacant() && own.canReceive()) {
+                reserveRoom(own);
+                vacant.add(own);
+            } else if (!isOnlyRead && item.stale()) {
+                filled.add(own);
             }
         }
-        if (!volume.get().str("Driver").equals("local")
-                || !volume.get().textsByKey("Options").isEmpty()) {
-            throw new IOException("volume " + item.to() + " is empty there, and has a driver or "
-                    + "options with which it is not copied; put its files there first");
-        }
-        return true;
     }
 
-    private void fetch(FetchOrder.Item item) throws IOException {
+    private void reserveRoom(FetchedItem own) throws IOException {
+        Json.Obj survey = survey(own, true);
+        long bytes = about(own, () -> survey.num(own.usesTar(survey) ? "Bytes" : "Size"));
+        Optional<Path> place = own.place();
+        if (place.isPresent()) {
+            FileStore disk = Files.getFileStore(place.get());
+            if (needed.merge(disk, bytes, Long::sum) > disk.getUsableSpace()) {
+                throw new IOException("that node has no space for "
+                        + FetchOrder.describe(own.item.to()) + ": the data needs "
+                        + megabytes(needed.get(disk)) + ", and " + place.get() + " has "
+                        + megabytes(disk.getUsableSpace()) + " free");
+            }
+        }
+    }
+
+    private void requireSame(List<FetchedItem> filled, boolean early) throws IOException {
+        List<String> other = new ArrayList<>();
+        for (FetchedItem own : filled) {
+            boolean isSame = pull(own, Optional.of(new FileQuery(FileQuery.Kind.CHECKSUMS, early)),
+                    frames -> frames.hasAnswer() && own.isSame(() -> {
+                        requireWanted();
+                        return frames.next();
+                    }, call.copy().onlyCompares())).orElse(false);
+            if (!isSame && !call.copy().onlyCompares() && own.isVacant()) {
+                throw new IOException(FetchOrder.describe(own.item.to()) + " is copied only to a "
+                        + "daemon that runs as root on its engine's host, and has GNU tar; put "
+                        + "the files there first");
+            }
+            if (!isSame) {
+                other.add(own.item.to());
+            }
+        }
+        if (!other.isEmpty()) {
+            throw new IOException(call.copy().onlyCompares() ? "this node lacks the files of "
+                    + source() + " in " + String.join(" and ", other) + ", or they are too many"
+                    : FetchOrder.oldCopy(other));
+        }
+    }
+
+    private List<Json.Obj> surveys(List<FetchedItem> all) throws IOException {
+        List<Json.Obj> surveys = new ArrayList<>();
+        for (FetchedItem own : all) {
+            surveys.add(survey(own, false));
+        }
+        return surveys;
+    }
+
+    /// Returns what [VolumeSender] tells of an item; nothing if the source lacks it.
+    private Json.Obj survey(FetchedItem own, boolean early) throws IOException {
+        return pull(own, Optional.of(new FileQuery(FileQuery.Kind.SURVEY, early)), frames -> {
+            if (!frames.hasAnswer()) {
+                return Json.obj();
+            }
+            byte[] answer = frames.next();
+            frames.finish();
+            return Json.parseOrNull(answer).asObj();
+        }).orElse(Json.obj());
+    }
+
+    private void fetch(FetchedItem own, Json.Obj survey) throws IOException {
+        String copying = "copying " + FetchOrder.describe(own.item.from()) + " from " + source();
+        pull(own, Optional.empty(), frames -> {
+            report(copying);
+            byte head = frames.head();
+            long begin = Time.now();
+            bytes = 0;
+            try {
+                own.receive(head, () -> {
+                    byte[] part = frames.next();
+                    bytes += part.length;
+                    long rate = bytes * 1_000 / Math.max(1, Time.now() - begin);
+                    report(copying + ": " + megabytes(bytes) + ", " + megabytes(rate) + "/s");
+                    return part;
+                }, survey);
+            } catch (IOException failed) {
+                frames.check();
+                throw failed;
+            }
+            if (head != VolumeFrames.ABSENT) {
+                frames.finish();
+            }
+            return head;
+        });
+    }
+
+    /// Asks the source for an item's files or for an answer. Unless the query is early, that makes
+    /// the leader stop the old tasks, and waits for their end. Empty if the leader knows no early
+    /// queries.
+    private <T> Optional<T> pull(FetchedItem own, Optional<FileQuery> query, Reader<T> reader)
+            throws IOException {
+        List<T> result = new ArrayList<>();
+        boolean isEarly = query.filter(FileQuery::early).isPresent();
+        while (!about(own, () -> leader.pull(call.task(), own.item.to(), query,
+                frames -> result.add(reader.read(new VolumeFrames(frames))))) && !isEarly) {
+            report("waiting for the task on " + source() + " to stop");
+            Time.pause(ASK_MS);
+        }
+        return result.stream().findFirst();
+    }
+
+    /// Names the item in the failure of a step.
+    private <T> T about(FetchedItem own, IoSupplier<T> step) throws IOException {
         try {
-            while (!leader.pull(call.task(), item.to(),
-                    frames -> receive(item, new VolumeFrames(frames)))) {
-                report("waiting for the task on " + call.copy().source() + " to stop");
-                Time.pause(ASK_MS);
-            }
+            return step.get();
         } catch (IOException failed) {
-            throw new IOException("cannot copy volume " + item.from() + " from "
-                    + call.copy().source() + ": " + failed.getMessage(), failed);
+            throw new IOException("cannot copy " + FetchOrder.describe(own.item.from()) + " from "
+                    + source() + ": " + failed.getMessage(), failed);
         }
     }
 
-    /// An empty volume is made anew, because only a volume with the label is known to be ours. The
-    /// wait for the old task may have been long, so it is looked at again.
-    private void receive(FetchOrder.Item item, VolumeFrames frames) throws IOException {
-        report("copying volume " + item.from() + " from " + call.copy().source());
-        byte head = frames.head();
-        Optional<Json.Obj> present = VolumeHolder.volume(api, item.to());
-        boolean isUsers = present.filter(old -> !copies.isPartial(old)).isPresent();
-        if (isUsers && head != VolumeFrames.FILES) {
-            return;
-        }
-        if (!lacks(item)) {
-            throw new IOException("another program has filled the volume meanwhile");
-        }
-        copies.remove(item.to());
-        if (head != VolumeFrames.ABSENT) {
-            Json.Obj volume = copies.create(task, item.to(), item.labels());
-            write(item, frames);
-            sync(volume.str("Mountpoint"));
-            copies.requireOwn(task, item.to());
-        }
-    }
-
-    private void write(FetchOrder.Item item, VolumeFrames frames) throws IOException {
-        long begin = Time.now();
-        bytes = 0;
-        try (VolumeHolder holder = VolumeHolder.of(api, item.to())) {
-            holder.write(() -> {
-                byte[] part = frames.next();
-                bytes += part.length;
-                long rate = bytes * 1_000 / Math.max(1, Time.now() - begin);
-                report("copying volume " + item.from() + " from " + call.copy().source() + ": "
-                        + megabytes(bytes) + ", " + megabytes(rate) + "/s");
-                return part;
-            });
-        } catch (IOException failed) {
-            frames.check();
-            throw failed;
-        }
-        frames.finish();
+    private String source() {
+        return call.copy().source();
     }
 
     private static String megabytes(long count) {
         return count / BYTES_PER_MB + "." + count % BYTES_PER_MB * 10 / BYTES_PER_MB + " MB";
     }
 
-    /// An engine leaves the files in memory, where a loss of power would take some of them. A
-    /// daemon that cannot open the volume's directory flushes all file systems.
-    private void sync(String directory) throws IOException {
-        if (api.endpoint.unix()
-                && !Subprocess.run("", SYNC_S, "sync", "-f", directory).succeeded()) {
-            Subprocess.run("", SYNC_S, "sync").orFail("cannot write the copy to the disk");
-        }
+    private void report(String text) throws IOException {
+        requireWanted();
+        progress = text;
+        checked.complete(null);
     }
 
-    private void report(String text) throws IOException {
+    private void requireWanted() throws IOException {
         if (isAbandoned()) {
             throw new IOException("the move has ended");
         }
-        progress = text;
-        checked.complete(null);
     }
 }

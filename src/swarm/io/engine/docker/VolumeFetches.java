@@ -2,9 +2,11 @@ package swarm.io.engine.docker;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.FileQuery;
 import swarm.core.model.TaskId;
 import swarm.http.HttpClient;
 import swarm.runtime.IoConsumer;
@@ -14,26 +16,31 @@ import swarm.runtime.IoConsumer;
 public final class VolumeFetches {
     /// The way to the volumes of other nodes.
     public interface Leader {
-        /// Passes the [VolumeFrames] of a task's volume to `reader`. Returns false if the old task
-        /// has yet to end.
+        /// Passes the [VolumeFrames] of a task's volume or path, or of a query about it, to
+        /// `reader`. Returns false if the old tasks have yet to end.
         ///
         /// @throws IOException if the leader refuses, or the reader fails
-        boolean pull(TaskId task, String volume, IoConsumer<HttpClient.Parts> reader)
-                throws IOException;
+        boolean pull(TaskId task, String volume, Optional<FileQuery> query,
+                IoConsumer<HttpClient.Parts> reader) throws IOException;
     }
 
-    private final DockerApi api;
+    private final EngineFiles files;
     private final FetchedVolumes copies;
     /// A fetch is removed when its result was returned, or when it is abandoned.
     private final Map<TaskId, VolumeFetch> fetches = new ConcurrentHashMap<>();
     /// Set by any thread, when the node enters a swarm.
-    private volatile Leader leader = (_, _, _) -> {
+    private volatile Leader leader = (_, _, _, _) -> {
         throw new IOException("this node is in no swarm");
     };
 
-    VolumeFetches(DockerApi api, FetchedVolumes copies) {
-        this.api = api;
+    VolumeFetches(EngineFiles files, FetchedVolumes copies) {
+        this.files = files;
         this.copies = copies;
+    }
+
+    /// Returns this node's side of the fetches of others.
+    public VolumeSender sender() {
+        return new VolumeSender(files);
     }
 
     public void from(Leader next) {
@@ -42,7 +49,7 @@ public final class VolumeFetches {
 
     EngineAnswer ensure(EngineCall.FetchVolumes call) {
         VolumeFetch fetch = fetches.computeIfAbsent(call.task(),
-                _ -> new VolumeFetch(call, api, copies, leader).start());
+                _ -> new VolumeFetch(call, files, copies, leader).start());
         EngineAnswer answer = fetch.await();
         if (!(answer instanceof EngineAnswer.InProgress)) {
             fetches.remove(call.task(), fetch);

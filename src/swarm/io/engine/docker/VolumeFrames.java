@@ -5,12 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import swarm.http.HttpClient;
 
-/// Reads the frames in which a volume travels. The first byte of each says what it is:
+/// Reads the frames in which a volume or a path travels. The first byte of each says what it is:
 ///
 /// ```text
 /// ABSENT                   the node has no such volume
 /// EMPTY or FILES           whether the volume has files, followed by
-/// PART, ..., PART, END     the tar file of its directory, as an engine writes it
+/// PART, ..., PART, END     the tar file of its directory
+/// ANSWER                   to a query, followed by its PARTs and END
 /// ERROR                    in place of any frame: the rest is the cause
 /// ```
 ///
@@ -19,6 +20,7 @@ public final class VolumeFrames implements HttpClient.Parts {
     static final byte ABSENT = 'A';
     static final byte EMPTY = '0';
     static final byte FILES = 'F';
+    static final byte ANSWER = 'Q';
     static final byte PART = 'P';
     static final byte END = 'Z';
     static final byte ERROR = 'E';
@@ -40,6 +42,12 @@ public final class VolumeFrames implements HttpClient.Parts {
     /// Reads the first frame, and returns its kind.
     byte head() throws IOException {
         return read(ABSENT, EMPTY, FILES)[0];
+    }
+
+    // COMPAT(0.16.0): fail instead, as all nodes then know queries
+    /// Reads the first frame after a query. Returns false if a node on the way has ignored that.
+    boolean hasAnswer() throws IOException {
+        return Arrays.equals(frames.next(), new byte[] {ANSWER});
     }
 
     /// Returns the next part of the tar file; empty after its end.

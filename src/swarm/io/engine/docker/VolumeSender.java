@@ -1,76 +1,109 @@
 package swarm.io.engine.docker;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import swarm.core.model.FileQuery;
 import swarm.http.ClientResponse;
-import swarm.http.Request;
 import swarm.json.Json;
+import swarm.runtime.BlockingCalls;
 import swarm.runtime.IoConsumer;
-import swarm.runtime.Time;
 
-/// Reads a volume of this node for a move, as [VolumeFrames]. It changes nothing in the volume.
+/// Reads a volume or a path of this node for a move, as [VolumeFrames]. It changes nothing there.
 ///
-/// Invariant: END is sent only if the tar file is whole, and no other container had the volume
-/// while it was read.
-public record VolumeSender(DockerApi api) {
-    /// Each node pauses for a millisecond after a frame, so this allows 1 GB/s.
+/// Invariant: END is sent only if all was read. The target asks whether it has changed meanwhile.
+public final class VolumeSender {
+    /// The leader pauses for a millisecond after a frame, so this allows 1 GB/s.
     private static final int PART_BYTES = 1_000_000;
     /// The zeros that end a tar file.
     private static final byte[] TRAILER = new byte[2 * TarHeader.BLOCK_BYTES];
 
-    /// Sends the volume, or the cause for which it cannot.
+    private final EngineFiles files;
+
+    VolumeSender(EngineFiles files) {
+        this.files = files;
+    }
+
+    /// Sends the files or the answer to a query, or the cause for which it cannot.
     ///
     /// @throws IOException if the sink fails
-    public void send(String volume, IoConsumer<byte[]> sink) throws IOException {
-        byte[] last;
-        try {
-            last = new byte[] {sendFiles(volume, sink)};
-        } catch (IOException failed) {
-            last = VolumeFrames.error(failed.getMessage());
-        }
-        sink.accept(last);
+    public void send(String name, Optional<FileQuery> query, IoConsumer<byte[]> sink)
+            throws IOException {
+        sink.accept(BlockingCalls.run("send-volume", () -> {
+            try {
+                return new byte[] {sendAllButLast(name, query, sink)};
+            } catch (IOException failed) {
+                return VolumeFrames.error(failed.getMessage());
+            }
+        }));
     }
 
     /// Returns the kind of the last frame.
-    private byte sendFiles(String volume, IoConsumer<byte[]> sink) throws IOException {
-        if (VolumeHolder.volume(api, volume).isEmpty()) {
-            return VolumeFrames.ABSENT;
+    private byte sendAllButLast(String name, Optional<FileQuery> query, IoConsumer<byte[]> sink)
+            throws IOException {
+        if (query.isPresent()) {
+            sink.accept(new byte[] {VolumeFrames.ANSWER});
         }
-        String begin = engineTime();
-        requireUnused(volume);
-        VolumeHolder holder = VolumeHolder.of(api, volume);
-        try {
-            boolean isEmpty = holder.isEmpty();
-            sink.accept(new byte[] {isEmpty ? VolumeFrames.EMPTY : VolumeFrames.FILES});
-            try (ClientResponse tar = holder.read()) {
-                sendParts(tar, sink);
+        Optional<VolumeHolder> held = files.hold(name);
+        if (held.isEmpty()) {
+            return query.isPresent() ? VolumeFrames.END : VolumeFrames.ABSENT;
+        }
+        try (VolumeHolder holder = held.get()) {
+            if (query.filter(FileQuery::early).isEmpty() && !name.startsWith("/")) {
+                requireUnused(name);
             }
-            requireUnused(volume);
-            requireNoMountSince(begin, volume, holder);
+            if (query.isEmpty()) {
+                byte head = holder.isEmpty() ? VolumeFrames.EMPTY : VolumeFrames.FILES;
+                sink.accept(new byte[] {head});
+                sendFiles(direct(name), holder, sink);
+            } else if (query.get().kind() == FileQuery.Kind.SURVEY) {
+                sink.accept(part(survey(name, holder).text().getBytes(StandardCharsets.UTF_8)));
+            } else {
+                sendChecksums(holder, sink);
+            }
             return VolumeFrames.END;
-        } finally {
-            // The thread is interrupted when the leader leaves, and could not call the engine.
-            Thread.interrupted();
-            holder.close();
+        }
+    }
+
+    /// An engine's archive has some ids as its containers see them, and some as the host does.
+    private Optional<Path> direct(String name) throws IOException {
+        Optional<Path> direct = files.direct(name);
+        if (direct.isEmpty() && !files.idMap().isEmpty()) {
+            throw new IOException("its engine remaps user ids, so its daemon must run as root, "
+                    + "and have GNU tar");
+        }
+        return direct;
+    }
+
+    private static void sendFiles(Optional<Path> direct, VolumeHolder holder,
+            IoConsumer<byte[]> sink) throws IOException {
+        if (direct.isPresent()) {
+            HostTar.pack(direct.get(), tar -> sendParts(tar, sink));
+            return;
+        }
+        try (ClientResponse tar = holder.read()) {
+            sendParts(tar.body(), sink);
         }
     }
 
     /// An engine that fails within a file ends its response as if that were whole.
-    private static void sendParts(ClientResponse tar, IoConsumer<byte[]> sink) throws IOException {
+    private static void sendParts(InputStream tar, IoConsumer<byte[]> sink) throws IOException {
         byte[] tail = {};
         long total = 0;
         byte[] buffer = new byte[1 + PART_BYTES];
         buffer[0] = VolumeFrames.PART;
-        for (int count; (count = tar.body().readNBytes(buffer, 1, PART_BYTES)) > 0; ) {
+        for (int count; (count = tar.readNBytes(buffer, 1, PART_BYTES)) > 0; ) {
             sink.accept(Arrays.copyOf(buffer, 1 + count));
             total += count;
             tail = Arrays.copyOfRange(buffer, 1 + Math.max(0, count - TRAILER.length), 1 + count);
-            Time.pause(1);
         }
         boolean isWhole = total > 0 && total % TarHeader.BLOCK_BYTES == 0
                 && Arrays.equals(tail, new byte[tail.length]);
@@ -79,39 +112,51 @@ public record VolumeSender(DockerApi api) {
         }
     }
 
-    private void requireUnused(String volume) throws IOException {
-        for (Json.Obj container : VolumeHolder.users(api, volume, false)) {
-            throw new IOException("container " + String.join(" ", container.texts("Names"))
-                    .replace("/", "") + " has the volume there; stop it first");
-        }
-    }
-
-    /// Finds a container that has come and gone, as long as the engine remembers its event.
-    private void requireNoMountSince(String begin, String volume, VolumeHolder holder)
+    private static void sendChecksums(VolumeHolder holder, IoConsumer<byte[]> sink)
             throws IOException {
-        String filters = Json.obj().with("type", Json.arr(List.of("volume")))
-                .with("event", Json.arr(List.of("mount"))).text();
-        byte[] events = api.call(VolumeHolder.SLOW, "GET", "/events?since=" + begin + "&until="
-                + engineTime() + "&filters=" + Request.escaped(filters)).expect(200).body();
-        for (String line : new String(events, StandardCharsets.UTF_8).split("\n")) {
-            Json.Obj actor =
-                    Json.parseOrNull(line.getBytes(StandardCharsets.UTF_8)).asObj().obj("Actor");
-            if (actor.str("ID").equals(volume)
-                    && !actor.obj("Attributes").str("container").equals(holder.id())) {
-                throw new IOException("a container has used the volume during the copy");
+        try (ClientResponse tar = holder.read()) {
+            TarChecksums checksums = new TarChecksums(tar.body());
+            for (byte[] next = checksums.next(); next.length > 0; next = checksums.next()) {
+                sink.accept(part(next));
             }
         }
     }
 
-    /// Returns the time by the engine's clock, as its events take it.
-    private String engineTime() throws IOException {
-        try {
-            Instant now = OffsetDateTime.parse(api.call(VolumeHolder.SLOW, "GET", "/info")
-                    .expect(200).object("SystemTime").str("SystemTime")).toInstant();
-            return now.getEpochSecond() + "." + Long.toString(1_000_000_000L + now.getNano())
-                    .substring(1);
-        } catch (DateTimeParseException unreadable) {
-            throw new IOException("the time of its engine cannot be read", unreadable);
+    /// Without direct access, the engine's tar file stands for the files.
+    private Json.Obj survey(String name, VolumeHolder holder) throws IOException {
+        Optional<Path> direct = direct(name);
+        HostTar.Survey found = direct.isPresent() ? HostTar.survey(direct.get()) : survey(holder);
+        List<Json> parents = new ArrayList<>();
+        for (Path up = direct.map(Path::getParent).orElse(null); up != null; up = up.getParent()) {
+            Json.Obj owner = Json.obj();
+            for (String attribute : List.of("uid", "gid", "mode")) {
+                owner = owner.with(attribute, (int) Files.getAttribute(up, "unix:" + attribute));
+            }
+            parents.add(owner);
+        }
+        return Json.obj().with("Bytes", found.bytes()).with("Size", found.size())
+                .with("Stamp", found.stamp()).with("IdMap", files.idMap())
+                .with("Parents", new Json.Arr(parents));
+    }
+
+    private static HostTar.Survey survey(VolumeHolder holder) throws IOException {
+        CRC32C stamp = new CRC32C();
+        long[] size = {0};
+        sendFiles(Optional.empty(), holder, part -> {
+            stamp.update(part);
+            size[0] += part.length;
+        });
+        return new HostTar.Survey(size[0], size[0], stamp.getValue());
+    }
+
+    private static byte[] part(byte[] content) {
+        return ByteBuffer.allocate(1 + content.length).put(VolumeFrames.PART).put(content).array();
+    }
+
+    private void requireUnused(String volume) throws IOException {
+        for (Json.Obj container : VolumeHolder.users(files.api, volume, false)) {
+            throw new IOException("container " + String.join(" ", container.texts("Names"))
+                    .replace("/", "") + " has the volume there; stop it first");
         }
     }
 }
