@@ -11,6 +11,7 @@ import swarm.cli.command.ResolvedImage;
 import swarm.cli.command.SpecPatch;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
+import swarm.core.model.TaskSpec;
 import swarm.json.Json;
 
 /// `swarm service run`: runs one command with the settings of a service, as a job that is removed
@@ -60,15 +61,11 @@ final class RunCommand {
                 CommandContext.read(Service.class, service), nodes);
         ResolvedImage image = args.has("image")
                 ? ResolvedImage.of(context, args.last("image").asStr()) : ResolvedImage.NONE;
-        if (!StandardInput.isEmpty(context.environment)) {
-            throw CommandException.of("it would not get standard input, which has data or is "
-                    + "still open; use `swarm exec -i` to pass input, or else add </dev/null "
-                    + "(for ssh, -n)");
-        }
+        requireAttachable(place);
         BooleanSupplier interrupted = context.environment.deferInterrupt();
         while (!interrupted.getAsBoolean()) {
             RunSpec derived = new RunSpec(service, place, context.environment.now());
-            Json.Obj spec = image.into(changed(derived.job(), place));
+            Json.Obj spec = image.into(changed(derived.job()));
             RunJob job = new RunJob(context, spec.str("Name"), interrupted);
             if (create(newest, spec, job)) {
                 try {
@@ -102,8 +99,8 @@ final class RunCommand {
     }
 
     /// Applies the command line. The service's platforms are those of its own image.
-    private Json.Obj changed(Json.Obj job, RunPlace place) {
-        Json.Obj spec = SpecPatch.apply(hasDocker(place) ? RunSpec.forDocker(job) : job, args);
+    private Json.Obj changed(Json.Obj job) {
+        Json.Obj spec = SpecPatch.apply(job, args);
         if (args.has("image")) {
             spec = SpecPatch.put(spec, "TaskTemplate.Placement.Platforms", Json.arr(List.of()));
         }
@@ -115,11 +112,20 @@ final class RunCommand {
                 : SpecPatch.put(spec, "TaskTemplate.ContainerSpec.Args", Json.arr(command));
     }
 
-    /// Only Docker's engine lists log drivers.
-    private boolean hasDocker(RunPlace place) {
-        return nodes.values().stream()
-                .filter(node -> place.node().orElse(node.key()).equals(node.key()))
-                .anyMatch(node -> node.description().engine().plugins()
-                        .contains(new Node.Plugin("Log", "local")));
+    /// Throws unless a node that may get the job can connect it to this client.
+    private void requireAttachable(RunPlace place) throws CommandException {
+        List<Node> candidates = place.node().map(nodes::get).map(List::of)
+                .orElse(List.copyOf(nodes.values()));
+        List<List<Node.Plugin>> plugins =
+                candidates.stream().map(node -> node.description().engine().plugins()).toList();
+        if (plugins.stream().anyMatch(its -> its.contains(TaskSpec.LogDriver.CLIENT))) {
+            return;
+        }
+        String name = candidates.getFirst().description().hostname();
+        // COMPAT(0.16.0): only the first cause remains
+        throw CommandException.of(plugins.getFirst().isEmpty()
+                ? "node " + name + " has no Docker engine; use a service on a node that has one"
+                : "node " + name + " runs 0.14.0, which cannot pass the command's input and "
+                + "output; upgrade that node, or use `swarm exec`");
     }
 }

@@ -35,6 +35,8 @@ final class RunJob {
     private final long startMs;
     /// The job's task as last seen; empty until it has one.
     private Json.Obj task = Json.obj();
+    /// The id of the container that has the streams; empty before that.
+    private String attached = "";
     /// What the task was last reported to wait for; empty before that.
     private String shownWait = "";
 
@@ -45,24 +47,29 @@ final class RunJob {
         this.startMs = nowMs();
     }
 
-    /// Prints the command's output, and returns its exit status. Throws if it has none. `where`
-    /// is added to the reason why no node takes the task.
+    /// Passes the command's input and output, and returns its exit status. Throws if it has none,
+    /// or if a byte may be missing. `where` is added to the reason why no node takes the task.
     int await(String where) throws CommandException {
-        try (RunOutput output = new RunOutput(context)) {
-            repeat(() -> interrupted.getAsBoolean() || hasEnded(output));
-            boolean hasOutput = hasEnded() && !ServiceTasks.container(task).isEmpty();
-            if (hasOutput) {
-                printRest(output);
+        try (RunStreams streams = new RunStreams(context)) {
+            BooleanSupplier mustStop =
+                    () -> interrupted.getAsBoolean() || !streams.failure().isEmpty();
+            repeat(() -> mustStop.getAsBoolean() || hasEnded(streams));
+            int status = mustStop.getAsBoolean() ? INTERRUPTED
+                    : status(CommandContext.read(TaskError.class, task), where);
+            repeat(() -> mustStop.getAsBoolean() || !streams.follow(POLL_MAX_MS));
+            if (interrupted.getAsBoolean()) {
+                return INTERRUPTED;
             }
+            CommandException.unless(streams.failure());
+            CommandException.unless(streams.cut().isEmpty() ? "" : "it has ended with status "
+                    + status + ", but its output is incomplete: " + streams.cut());
+            return status;
         }
-        if (interrupted.getAsBoolean()) {
-            return INTERRUPTED;
-        }
-        return status(CommandContext.read(TaskError.class, task), where);
     }
 
-    /// Takes one look at the task, and prints output until the next is due.
-    private boolean hasEnded(RunOutput output) throws CommandException {
+    /// Takes one look at the task, and waits until the next is due.
+    private boolean hasEnded(RunStreams streams) throws CommandException {
+        boolean wasCut = !streams.cut().isEmpty();
         List<Json.Obj> tasks = ServiceTasks.of(context, name).all();
         task = tasks.stream().filter(each -> task.isEmpty() || each.str("ID").equals(id()))
                 .findFirst().orElse(task);
@@ -70,32 +77,28 @@ final class RunJob {
         if (hasEnded() || isGivenUp() || lacksNode && nowMs() - startMs >= PENDING_MS) {
             return true;
         }
-        if (!lacksNode && !error().isEmpty() && !error().equals(shownWait)) {
-            shownWait = error();
+        String awaited = wasCut ? "The output is cut off; waiting for the command's end."
+                : lacksNode ? "" : error();
+        if (!awaited.isEmpty() && !awaited.equals(shownWait)) {
+            shownWait = awaited;
             context.environment.printError(shownWait + "\n");
         }
-        if (!ServiceTasks.state(task).equals("running") || !follow(output)) {
+        if (ServiceTasks.state(task).equals("starting") && !attach(streams, wasCut)) {
+            return true;
+        }
+        if (!streams.follow(pollMs())) {
             context.environment.pause(pollMs());
         }
         return false;
     }
 
-    /// Returns whether the stream lasted. What a broken one has missed is printed later.
-    private boolean follow(RunOutput output) {
-        try {
-            return output.copy(task, false, pollMs());
-        } catch (CommandException broken) {
-            return false;
+    /// Attaches to the task's container once. Returns false if it may wait for a client forever.
+    private boolean attach(RunStreams streams, boolean wasCut) throws CommandException {
+        if (attached.isEmpty()) {
+            streams.attach(ServiceTasks.container(task));
+            attached = ServiceTasks.container(task);
         }
-    }
-
-    private void printRest(RunOutput output) throws CommandException {
-        try {
-            repeat(() -> interrupted.getAsBoolean() || !output.copy(task, true, POLL_MAX_MS));
-        } catch (CommandException missing) {
-            throw CommandException.of("it has ended with status " + exitCode()
-                    + ", but its output is incomplete: " + missing.getMessage());
-        }
+        return !wasCut && attached.equals(ServiceTasks.container(task));
     }
 
     private int status(TaskError end, String where) throws CommandException {
@@ -119,7 +122,7 @@ final class RunJob {
         if (state.equals("rejected") || end.has(Problem.Kind.START_FAILED)) {
             throw CommandException.of(cause);
         }
-        throw CommandException.of((cause.isEmpty() ? "its node is lost" : cause)
+        throw CommandException.of((cause.isEmpty() ? "the connection to its node is lost" : cause)
                 + "; it may have run in part or in full, and is not repeated");
     }
 

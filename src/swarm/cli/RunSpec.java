@@ -9,6 +9,7 @@ import swarm.cli.command.SpecPatch;
 import swarm.core.model.HostSettings;
 import swarm.core.model.StackName;
 import swarm.core.model.Storage;
+import swarm.core.model.TaskSpec;
 import swarm.json.Json;
 
 /// Derives the job of `service run` from a service as the API shows it.
@@ -26,13 +27,9 @@ record RunSpec(Json.Obj service, RunPlace place, Instant now) {
     /// These belong to the service's own tasks. A reservation might not fit beside them, or would
     /// take the room of their successors.
     private static final List<String> DROPPED = List.of(CONTAINER + "Labels",
-            CONTAINER + "Hostname", CONTAINER + "TTY", CONTAINER + "OpenStdin",
-            CONTAINER + "Healthcheck", "TaskTemplate.LogDriver",
+            CONTAINER + "Hostname", CONTAINER + "TTY", CONTAINER + "Healthcheck",
             "TaskTemplate.Placement.MaxReplicas", "TaskTemplate.Resources.Reservations.NanoCPUs",
             "TaskTemplate.Resources.Reservations.MemoryBytes");
-    /// This driver keeps bytes that are not UTF-8. With this size it drops none.
-    private static final Json WHOLE_LOG = Json.obj().with("Name", "local")
-            .with("Options", Json.obj().with("max-size", "1t").with("mode", "blocking"));
 
     Json.Obj job() throws CommandException {
         long micros = now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
@@ -42,11 +39,14 @@ record RunSpec(Json.Obj service, RunPlace place, Instant now) {
         Json.Obj job = Json.obj().with("Name", name).with("Labels", labels())
                 .with("Mode", Json.obj().with("ReplicatedJob", Json.obj()))
                 .with("TaskTemplate", service.obj("Spec").obj("TaskTemplate")
+                        .with("LogDriver",
+                                Json.obj().with("Name", TaskSpec.LogDriver.CLIENT.name()))
                         .with("RestartPolicy", Json.obj().with("Condition", "none")));
         for (String path : DROPPED) {
             boolean isSet = SpecPatch.at(job, path) != Json.NULL;
             job = isSet ? SpecPatch.put(job, path, new Json.Str("")) : job;
         }
+        job = SpecPatch.put(job, CONTAINER + "Healthcheck.Test", Json.arr(List.of("NONE")));
         job = SpecPatch.map(job, "TaskTemplate.Networks", item -> attachment(item.asObj(), name));
         job = SpecPatch.map(job, CONTAINER + "Env", this::expanded);
         job = SpecPatch.map(job, CONTAINER + "Mounts", this::expanded);
@@ -57,13 +57,6 @@ record RunSpec(Json.Obj service, RunPlace place, Instant now) {
                 new ArrayList<>(job.obj("TaskTemplate").obj("Placement").texts("Constraints"));
         constraints.add("node.id==" + place.node().get());
         return SpecPatch.put(job, "TaskTemplate.Placement.Constraints", Json.arr(constraints));
-    }
-
-    /// Returns the job without its image's health check, and with a log that keeps all output. The
-    /// process engine needs neither setting, and refuses both.
-    static Json.Obj forDocker(Json.Obj job) {
-        return SpecPatch.put(SpecPatch.put(job, "TaskTemplate.LogDriver", WHOLE_LOG),
-                CONTAINER + "Healthcheck.Test", Json.arr(List.of("NONE")));
     }
 
     private String name() {

@@ -1,6 +1,7 @@
 package swarm.http;
 
 import java.io.IOException;
+import java.io.OutputStream;
 
 /// A response whose head was received, with its body as a stream. Closing it returns the connection
 /// to the client for the next call if the body was read to its end, and closes the connection
@@ -30,6 +31,15 @@ public final class ClientResponse extends HttpBody {
 
     public HttpBody body() {
         return this;
+    }
+
+    /// Returns the sending direction, for a server that has taken over the connection.
+    public OutputStream output() {
+        return connection.out;
+    }
+
+    public void shutdownOutput() throws IOException {
+        connection.shutdownOutput();
     }
 
     @Override

@@ -144,7 +144,7 @@ public final class Exchange {
 
     /// Runs a task that reads from the connection, on a virtual thread of its own. The next request
     /// is read only after the task has ended.
-    void inBackground(IoAction task) {
+    public void inBackground(IoAction task) {
         String name = Thread.currentThread().getName() + "-in";
         inBackground = Optional.of(Thread.ofVirtual().name(name).start(() -> {
             try {

@@ -5,6 +5,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.FutureTask;
 
 /// Calls one server. Keeps a limited number of reusable connections. The server may have closed a
 /// kept connection: the client detects this before use, or when a call ends without a byte of a
@@ -69,18 +70,41 @@ public final class HttpClient implements Closeable {
     public ClientResponse send(Request request, Parts body) throws IOException {
         HttpConnection connection = HttpConnection.connect(endpoint, timeouts.connectMs());
         try {
-            HttpWriter.send(connection.out, request,
-                    withHost(request).with("Transfer-Encoding", "chunked"), new byte[0]);
-            HttpWriter chunks = new HttpWriter(connection.out);
-            for (byte[] part = body.next(); part.length > 0; part = body.next()) {
-                chunks.write(part);
-            }
-            chunks.end(Headers.NONE);
+            HttpWriter.send(connection.out, request, chunked(request), new byte[0]);
+            sendChunks(connection, body);
         } catch (IOException e) {
             connection.setDeadline(REFUSAL_MS, false);
             closeUnlessAnswered(connection, e);
         }
         return answer(connection, request.method());
+    }
+
+    /// The same, but waits for the head of the response first. If its status is 200, another thread
+    /// then sends the parts while the caller reads the response. A failure only ends that thread:
+    /// the server need not read the whole body. The connection is not kept.
+    public ClientResponse converse(Request request, Parts body) throws IOException {
+        HttpConnection connection = HttpConnection.connect(endpoint, timeouts.connectMs());
+        ClientResponse response = new HttpClient(endpoint, timeouts, 0)
+                .exchange(connection, request, chunked(request), new byte[0]);
+        if (response.status() == 200) {
+            Thread.ofPlatform().daemon().name("body").start(new FutureTask<>(() -> {
+                sendChunks(connection, body);
+                return true;
+            }));
+        }
+        return response;
+    }
+
+    private Headers chunked(Request request) {
+        return withHost(request).with("Transfer-Encoding", "chunked");
+    }
+
+    private static void sendChunks(HttpConnection connection, Parts body) throws IOException {
+        HttpWriter chunks = new HttpWriter(connection.out);
+        for (byte[] part = body.next(); part.length > 0; part = body.next()) {
+            chunks.write(part);
+        }
+        chunks.end(Headers.NONE);
     }
 
     private ClientResponse exchange(HttpConnection connection, Request request, Headers headers,

@@ -115,6 +115,28 @@ class ExecSlow {
                 .docker("ps", "--all", "--quiet", "--filter", "name=-run-").ok().text().isEmpty());
     }
 
+    /// Returns what a script prints, in which `run` runs a command of the service.
+    private static String withRun(String script) throws IOException {
+        Lab manager = cluster.node(1);
+        return manager.shell("run() { SWARM_HOST=" + manager.host() + " " + Lab.java() + " -jar "
+                + TestPaths.jar() + " service run web \"$@\"; }\n" + script).ok().text();
+    }
+
+    @Test void oneOffCommandGetsItsInputAsBytes(@TempDir Path dir) throws IOException {
+        withRun("cd " + dir + "; { head -c 3000000 /dev/urandom; printf '%20000s\\n'; } >sent\n"
+                + "run cat <sent >back && cmp sent back");
+        assertEquals("y\n0", withRun("yes | run head -n 1; echo $?"));
+        assertEquals("0", withRun("run wc -c <&-"));
+        assertEquals("done", withRun("cd " + dir + "; mkfifo open; run echo done <>open"));
+    }
+
+    /// The engine buffers 1.3 MB. A command can end with a little more unread, which is dropped.
+    @Test void readerThatWaitsForTheEndOfAOneOffCommandLosesNothing() throws IOException {
+        assertEquals("30000000", withRun("run head -c 30000000 /dev/zero </dev/null | { "
+                + "until docker -H " + cluster.node(1).host() + " service ls | grep -q "
+                + "'1/1 completed'; do sleep 0.1; done; wc -c; }"));
+    }
+
     @Test void clientThatLeavesEndsItsStreamOnEveryNode() throws IOException {
         Process client = new ProcessBuilder("docker", "-H", cluster.node(1).host(), "logs", "-f",
                 "web.1").start();

@@ -92,7 +92,7 @@ public final class LabEnvironment implements InvocationHandler {
     @Override public Object invoke(Object proxy, Method method, Object[] args) throws Throwable {
         try {
             return switch (method.getName()) {
-                case "write" -> {
+                case "write", "writeOrFail" -> {
                     ((boolean) args[0] ? err : out).writeBytes((byte[]) args[1]);
                     yield null;
                 }
@@ -101,6 +101,7 @@ public final class LabEnvironment implements InvocationHandler {
                 case "readHidden" -> new byte[0];
                 case "open" -> args[0].equals(Environment.STANDARD) ? InputStream.nullInputStream()
                         : host.open((String) args[0]);
+                case "input" -> InputStream.nullInputStream();
                 case "onInterrupt" -> null;
                 case "deferInterrupt" -> (BooleanSupplier) () -> false;
                 case "hints" -> Invocation.ofClassPath(

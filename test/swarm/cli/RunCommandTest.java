@@ -8,13 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PipedInputStream;
-import java.io.PipedOutputStream;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import swarm.cli.command.CommandException;
@@ -24,6 +26,7 @@ import swarm.core.model.MountTable;
 import swarm.core.model.Node;
 import swarm.core.model.SlotRecord;
 import swarm.core.model.Task;
+import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.store.Change;
@@ -37,8 +40,13 @@ class RunCommandTest {
 
     private final VolumeSite site = new VolumeSite();
     private final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
-    /// The answers to the requests for the log, in their order. The last one is repeated.
-    private final List<byte[]> logs = new ArrayList<>(List.of(log()));
+    /// The answer to the request for the container's streams.
+    private int status = 200;
+    private byte[] output = log();
+    /// The input of each such request.
+    private final List<String> inputs = new ArrayList<>();
+    /// The containers that have had such a request.
+    private final TreeSet<String> attached = new TreeSet<>();
     /// What happens to the job's running task at each look.
     private Consumer<Task> program = task -> exit(task, 0);
     private Json.Obj job = Json.obj();
@@ -47,24 +55,47 @@ class RunCommandTest {
     RunCommandTest() {
         world.daemon = Optional.of(this::answer);
         site.swarm.before = _ -> { };
+        List.of("a", "b", "c").forEach(name -> givePlugin(name, TaskSpec.LogDriver.CLIENT));
+    }
+
+    private void givePlugin(String name, Node.Plugin... plugins) {
+        Node node = site.leader.view.node(site.swarm.id(name)).orElseThrow();
+        Node.Description last = node.description();
+        Node.Engine engine = new Node.Engine("20.10", new TreeMap<>(), List.of(plugins));
+        site.leader.write(new Change.Update(node.withDescription(new Node.Description(name,
+                last.platform(), last.resources(), engine, last.tlsInfo()))));
     }
 
     private Environment.Answer answer(String method, String target, Json body, Headers headers)
             throws CommandException {
-        if (target.contains("/logs?")) {
-            return new Environment.Answer(200, new ByteArrayInputStream(
-                    logs.size() > 1 ? logs.removeFirst() : logs.getFirst()), "");
+        if (target.endsWith("/run")) {
+            inputs.add(body.asStr());
+            attached.add(target.split("/")[3]);
+            return new Environment.Answer(status, new ByteArrayInputStream(output), "");
         }
         job = target.endsWith("/create") ? body.asObj() : job;
-        if (target.contains("/tasks")) {
-            site.pass(1);
-            site.leader.view.tasks().stream().filter(task -> task.jobIteration().isPresent())
-                    .filter(task -> task.state() == TaskState.RUNNING).toList().forEach(task -> {
-                        host = site.leader.view.nodeOf(task).orElseThrow().description().hostname();
-                        program.accept(task);
-                    });
+        if (!target.contains("/tasks?") || !target.contains("-run-")) {
+            site.pass(target.contains("/tasks") ? 1 : 0);
+            return site.swarm.ask(method, target, body, headers);
         }
-        return site.swarm.ask(method, target, body, headers);
+        site.pass(1);
+        site.leader.view.tasks().stream().filter(task -> attached.contains(task.key()))
+                .filter(task -> task.state() == TaskState.RUNNING).toList().forEach(task -> {
+                    host = site.leader.view.nodeOf(task).orElseThrow().description().hostname();
+                    program.accept(task);
+                });
+        Json tasks = Json.parseOrNull(site.swarm.ask(method, target, body, headers).bytes());
+        String shown = new Json.Arr(tasks.asArr().stream().map(this::held).toList()).text();
+        return new Environment.Answer(200, new ByteArrayInputStream(shown.getBytes(UTF_8)), "");
+    }
+
+    /// Shows a task as starting until its container, which has the task's id, has a client.
+    private Json held(Json task) {
+        String id = task.asObj().str("ID");
+        boolean waits =
+                ServiceTasks.state(task.asObj()).equals("running") && !attached.contains(id);
+        return !waits ? task : task.asObj().with("Status", Json.obj().with("State", "starting")
+                .with("ContainerStatus", Json.obj().with("ContainerID", id)));
     }
 
     private void exit(Task task, int code) {
@@ -85,40 +116,94 @@ class RunCommandTest {
     }
 
     /// Runs the command, which must leave no service and no home behind.
-    private void run(int status, String words) {
+    private void run(int exit, String words) {
         world.pausesMax = 2_000;
-        assertEquals(status, world.run(("service run " + words).split(" ")), world.err::toString);
+        assertEquals(exit, world.run(("service run " + words).split(" ")), world.err::toString);
         site.pass(5);
         assertFalse(site.type("service ls").contains("-run-"));
         assertEquals(List.of(), site.leader.view.slotRecordTable().after("").stream()
                 .map(SlotRecord::key).filter(key -> key.contains("-run-")).toList());
     }
 
-    @Test void inputIsRefusedAndStaysUnread() throws IOException {
+    private void assertSaid(String text) {
+        assertTrue(world.err.toString().contains(text), world.err::toString);
+    }
+
+    @Test void inputAndOutputArePassed() {
         site.create("db", ROWS);
-        world.pipe = Optional.of(new ByteArrayInputStream(new byte[] {'x'}));
+        world.pipe = Optional.of(new ByteArrayInputStream(new byte[] {'x', -1}));
+        output = log("a", "!b", "c");
+        program = task -> exit(task, 7);
+        run(7, "db load");
+        assertEquals(List.of("x\377"), inputs);
+        assertEquals("a\nc\n !b\n", world.out + " " + world.err);
+    }
+
+    @Test void inputThatCannotBeReadStopsTheCommand() throws IOException {
+        site.create("db", ROWS);
+        world.pipe = Optional.of(InputStream.nullInputStream());
+        world.pipe.get().close();
+        program = _ -> { };
         run(125, "db load");
-        assertTrue(world.err.toString().contains("not get standard input"), world.err::toString);
-        assertEquals('x', world.pipe.get().read());
+        assertSaid("cannot read standard input: Stream closed");
+    }
+
+    @Test void failedWriteIsReported() {
+        site.create("db", ROWS);
+        output = log("row");
+        world.beforeWrite = () -> {
+            throw new IOException("No space left on device");
+        };
+        run(125, "db dump");
+        assertSaid("cannot write its output: No space left on device");
+    }
+
+    @Test void interruptRemovesTheJobWhileTheReaderIsStalled() {
+        site.create("db", ROWS);
+        output = log("row");
+        program = _ -> { };
+        Semaphore reader = new Semaphore(0);
+        world.beforeWrite = () -> {
+            world.isInterrupted = true;
+            reader.acquireUninterruptibly();
+        };
+        run(130, "db dump");
+        reader.release();
+    }
+
+    @Test void commandOutlivesItsOutputButNotItsInput() {
+        site.create("db", ROWS);
+        output = Arrays.copyOf(log("row"), 9);
+        program = task -> {
+            if (!world.err.isEmpty()) {
+                exit(task, 0);
+            }
+        };
+        run(125, "db migrate");
+        assertSaid("it has ended with status 0, but its output is incomplete");
+        world.pipe = Optional.of(new ByteArrayInputStream(new byte[1]));
+        program = _ -> { };
+        run(125, "db load");
+        assertSaid("its input and output may be incomplete");
+    }
+
+    @Test void nodeThatCannotPassTheStreamsGetsNoJob() {
+        site.createOn("b", "db", ROWS);
+        givePlugin("b", new Node.Plugin("Log", "local"));
+        run(125, "db dump");
+        assertSaid("node b runs 0.14.0");
+        givePlugin("b");
+        run(125, "db dump");
+        assertSaid("node b has no Docker engine");
         assertEquals(Json.obj(), job);
     }
 
-    @Test void pipeThatIsStillOpenIsRefused() throws IOException {
+    @Test void managerThatCannotPassTheStreamsIsAskedOnce() {
         site.create("db", ROWS);
-        try (PipedOutputStream slowProgram = new PipedOutputStream()) {
-            world.pipe = Optional.of(new PipedInputStream(slowProgram));
-            run(125, "db load");
-        }
-        assertEquals(Json.obj(), job);
-    }
-
-    @Test void emptyFileOrTerminalIsNoInput() {
-        site.create("db", ROWS);
-        world.saved.put(Environment.STANDARD, new byte[0]);
-        run(0, "db dump");
-        world.saved.put(Environment.STANDARD, new byte[] {'x'});
-        world.isInteractive = true;
-        run(0, "db dump");
+        status = 404;
+        run(125, "db dump");
+        assertSaid("if it runs 0.14.0, upgrade it");
+        assertEquals(1, inputs.size());
     }
 
     @Test void commandRunsAtTheHomeAlsoWithoutATask() {
@@ -189,7 +274,7 @@ class RunCommandTest {
         run(0, "--image v2 --no-resolve-image -e B=2 shop_web migrate -e");
         assertEquals("{'swarm.shm-size':'1g','swarm.data':'none'}", quoted(job.obj("Labels")));
         assertEquals("{'Image':'v2:latest','Command':['entry'],'Args':['migrate','-e'],"
-                + "'Env':['A=1','B=2'],'Isolation':'default'}",
+                + "'Env':['A=1','B=2'],'Isolation':'default','Healthcheck':{'Test':['NONE']}}",
                 quoted(job.obj("TaskTemplate").obj("ContainerSpec")));
         assertEquals("{'Limits':{'Pids':9},'Reservations':{}}",
                 quoted(job.obj("TaskTemplate").obj("Resources")));
@@ -207,21 +292,6 @@ class RunCommandTest {
 
     private static String quoted(Json json) {
         return json.text().replace('"', '\'');
-    }
-
-    @Test void eachByteIsPrintedOnceAlthoughStreamsBreak() {
-        site.create("web", "--init");
-        logs.clear();
-        byte[] second = log("a", "!b", "c");
-        logs.addAll(List.of(Arrays.copyOf(second, second.length - 1),
-                log("!b", "a", "c", "!d")));
-        program = task -> {
-            if (logs.size() == 1 && !world.err.isEmpty()) {
-                exit(task, 7);
-            }
-        };
-        run(7, "web talk");
-        assertEquals("a\nc\n !b\n!d\n", world.out + " " + world.err);
     }
 
     @Test void interruptRemovesTheJob() {

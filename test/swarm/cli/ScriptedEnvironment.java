@@ -27,9 +27,11 @@ import swarm.cli.command.Environment;
 import swarm.cli.command.GlobalFlags;
 import swarm.cli.command.Hints;
 import swarm.http.Headers;
+import swarm.http.HttpClient;
 import swarm.http.Request;
 import swarm.json.Json;
 import swarm.json.JsonException;
+import swarm.runtime.IoAction;
 
 /// An environment in memory: a daemon with prepared replies, a clock that moves only during pauses,
 /// and a record of everything that was printed and sent.
@@ -56,7 +58,7 @@ final class ScriptedEnvironment implements Environment {
     /// The number of pauses after which the user ends the command.
     int pausesMax = Integer.MAX_VALUE;
     boolean isAbsent;
-    boolean isInterrupted;
+    volatile boolean isInterrupted;
     /// Answers in place of the prepared replies.
     Optional<Api> daemon = Optional.empty();
     /// Whether no daemon is running, so that `startDaemon` has to start one.
@@ -67,6 +69,8 @@ final class ScriptedEnvironment implements Environment {
     /// Standard input as a stream; empty if it is one of the `saved` files.
     Optional<InputStream> pipe = Optional.empty();
     boolean isInteractive;
+    /// What standard output does before it takes bytes.
+    IoAction beforeWrite = () -> { };
     /// What Docker's client does.
     Runnable docker = () -> { };
     /// The backups that commands have written: passphrase and content.
@@ -259,6 +263,31 @@ final class ScriptedEnvironment implements Environment {
         return ask("POST", target,
                 new Json.Str(new String(body.readAllBytes(), StandardCharsets.UTF_8)),
                 Headers.NONE);
+    }
+
+    /// The whole body is read before the request is answered.
+    @Override
+    public Answer converse(String target, HttpClient.Parts body) throws CommandException {
+        StringBuilder parts = new StringBuilder();
+        try {
+            for (byte[] part = body.next(); part.length > 0; part = body.next()) {
+                parts.append(new String(part, StandardCharsets.ISO_8859_1));
+            }
+        } catch (IOException broken) {
+            parts.append("...");
+        }
+        return ask("POST", target, new Json.Str(parts.toString()), Headers.NONE);
+    }
+
+    @Override
+    public void writeOrFail(boolean error, byte[] bytes) throws IOException {
+        beforeWrite.run();
+        write(error, bytes);
+    }
+
+    @Override
+    public InputStream input() {
+        return pipe.orElse(InputStream.nullInputStream());
     }
 
     @Override

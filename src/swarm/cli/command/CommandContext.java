@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.model.Phrases;
 import swarm.http.Headers;
+import swarm.http.HttpClient;
 import swarm.http.Request;
 import swarm.json.Json;
 import swarm.json.JsonException;
@@ -77,6 +78,11 @@ public final class CommandContext {
     /// The same for bytes that need not be in memory as a whole.
     public Json upload(String path, InputStream body) throws IOException, CommandException {
         return Json.parseOrNull(checked(environment.upload(version + path, body)).bytes());
+    }
+
+    /// Sends a POST request whose body is sent while the answer is read.
+    public Environment.Answer converse(String path, HttpClient.Parts body) throws CommandException {
+        return checked(environment.converse(version + path, body));
     }
 
     /// Keeps the marks of replies from being printed, for a command that says the same itself.

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import swarm.http.HttpClient;
 
 /// Everything that a command uses: the daemon, the terminal, files and the clock. `HostEnvironment`
 /// is the real one. Tests use one with prepared replies that records the output.
@@ -34,8 +35,17 @@ public interface Environment extends Api {
     /// @throws IOException if `body` fails; the daemon then gets no end of it
     Answer upload(String target, InputStream body) throws IOException, CommandException;
 
+    /// Sends a POST request whose body is sent while the answer is read.
+    Answer converse(String target, HttpClient.Parts body) throws CommandException;
+
     /// Writes to standard output, or to standard error.
     void write(boolean error, byte[] bytes);
+
+    /// The same for a command that handles a failure itself.
+    void writeOrFail(boolean error, byte[] bytes) throws IOException;
+
+    /// Returns standard input to pass on. It is empty if it is a terminal, or is closed.
+    InputStream input();
 
     /// Prints text, always in UTF-8, as Docker's client does.
     default void print(String text) {

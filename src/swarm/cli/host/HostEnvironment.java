@@ -53,8 +53,12 @@ public final class HostEnvironment implements Environment {
     private static final long NOTICE_MS = 3_000;
     private static final int STDOUT = 1;
     private static final int STDERR = 2;
+    private static final Headers BYTES = Headers.of("Content-Type", "application/octet-stream");
 
     private final GlobalFlags global;
+    /// Unlike System.out and System.err, these report why a write has failed.
+    private final FileOutputStream rawOutput = new FileOutputStream(FileDescriptor.out);
+    private final FileOutputStream rawError = new FileOutputStream(FileDescriptor.err);
     /// Empty unless standard error is a terminal.
     private final Optional<WaitNotice> notice = isTerminal(STDERR)
             ? Optional.of(new WaitNotice(NOTICE_MS, this::printError)) : Optional.empty();
@@ -78,33 +82,39 @@ public final class HostEnvironment implements Environment {
             throws CommandException {
         byte[] bytes = body == Json.NULL ? new byte[0]
                 : body.text().getBytes(StandardCharsets.UTF_8);
-        return send(new Request(method, target, bytes.length == 0 ? headers
-                : headers.with("Content-Type", "application/json")), bytes, Optional.empty());
+        Request request = new Request(method, target, bytes.length == 0 ? headers
+                : headers.with("Content-Type", "application/json"));
+        return send(client -> client.send(request, bytes));
     }
 
     @Override
     public Answer upload(String target, InputStream body) throws IOException, CommandException {
         Upload parts = new Upload(body);
         try {
-            return send(new Request("POST", target,
-                    Headers.of("Content-Type", "application/octet-stream")), new byte[0],
-                    Optional.of(parts));
+            return send(client -> client.send(new Request("POST", target, BYTES), parts));
         } finally {
             parts.throwFailure();
         }
     }
 
-    /// The body is `parts` if they are present, and otherwise `bytes`.
-    private Answer send(Request request, byte[] bytes, Optional<Upload> parts)
-            throws CommandException {
+    @Override
+    public Answer converse(String target, HttpClient.Parts body) throws CommandException {
+        return send(client -> client.converse(new Request("POST", target, BYTES), body));
+    }
+
+    /// One of the ways to send a request.
+    private interface Call {
+        ClientResponse make(HttpClient client) throws IOException;
+    }
+
+    private Answer send(Call request) throws CommandException {
         try (Wait _ = showsProgress ? Wait.SILENT
                 : waitFor("the daemon's answer; it may need the swarm's leader or the engine")) {
             if (http.isEmpty()) {
                 findSocket();
                 http = Optional.of(new HttpClient(endpoint(), Timeouts.NONE, 1));
             }
-            ClientResponse call = parts.isPresent() ? http.get().send(request, parts.get())
-                    : http.get().send(request, bytes);
+            ClientResponse call = request.make(http.get());
             String stale = call.response().headers().value("Swarm-Stale");
             String wrong = call.response().headers().value("Swarm-Warning");
             return new Answer(call.status(), call,
@@ -176,6 +186,28 @@ public final class HostEnvironment implements Environment {
     }
 
     @Override
+    public void writeOrFail(boolean error, byte[] bytes) throws IOException {
+        (error ? rawError : rawOutput).write(bytes);
+    }
+
+    /// `nohup` replaces a terminal with /dev/null, opened only for writing. If the descriptor is
+    /// closed, the JVM's first file gets its number.
+    @Override
+    public InputStream input() {
+        boolean isNone = interactive() || isInput(Path.of("/dev/null"))
+                || isInput(Path.of(System.getProperty("java.home"), "lib", "modules"));
+        return isNone ? InputStream.nullInputStream() : System.in;
+    }
+
+    private static boolean isInput(Path file) {
+        try {
+            return Files.isSameFile(Path.of("/dev/stdin"), file);
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    @Override
     public boolean terminal() {
         return isTerminal(STDOUT);
     }
@@ -235,8 +267,7 @@ public final class HostEnvironment implements Environment {
             throws CommandException {
         try (content) {
             if (path.equals(STANDARD)) {
-                Backup.write(new FileOutputStream(FileDescriptor.out), passphrase,
-                        new SecureRandom(), content);
+                Backup.write(rawOutput, passphrase, new SecureRandom(), content);
             } else {
                 BackupFile.write(path(path), passphrase, content);
             }

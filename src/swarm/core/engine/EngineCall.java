@@ -65,8 +65,13 @@ public sealed interface EngineCall {
     /// CONFLICT if the name is in use.
     record Create(ContainerRequest request) implements EngineCall { }
 
-    /// Starts a container, unless it is running already. Returns `Done`.
-    record Start(String container) implements EngineCall { }
+    /// Starts a container, unless it is running already. Returns `Done`. With `needsClient`, it
+    /// returns `InProgress` while no client is attached to the container.
+    record Start(String container, boolean needsClient) implements EngineCall {
+        public Start(String container) {
+            this(container, false);
+        }
+    }
 
     /// Stops a container with its stop signal, and kills it after the grace period. Returns `Done`,
     /// also if it has stopped already. Without `graceNs` the period is the one that the engine has

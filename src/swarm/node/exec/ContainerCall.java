@@ -20,7 +20,7 @@ public record ContainerCall(String version, String container, String exec, Strin
         String query) {
     private static final String VERSION = "(/v1\\.[0-9]{1,4}|)";
     private static final Pattern OF_CONTAINER = Pattern.compile(
-            VERSION + "/containers/([\\w.-]+)/(json|logs|top|stats|archive|exec)(\\?.*|)");
+            VERSION + "/containers/([\\w.-]+)/(json|logs|top|stats|archive|exec|run)(\\?.*|)");
     private static final Pattern OF_EXEC = Pattern.compile(
             VERSION + "/exec/([0-9a-f]{64})([0-9a-f]{64})/(start|resize|json)(\\?.*|)");
     /// An id as `docker ps` shows it, or longer. A shorter prefix could be the name of a service,
@@ -51,6 +51,11 @@ public record ContainerCall(String version, String container, String exec, Strin
         return candidates.stream().filter(task -> !task.containerId().isEmpty() && names(task))
                 .max(Comparator.comparing((Task task) -> task.state() == TaskState.RUNNING)
                         .thenComparing(task -> task.firstVersion().index()));
+    }
+
+    /// Returns whether this is the call of `service run`, which a node serves and no engine knows.
+    public boolean isRun() {
+        return operation.equals("run");
     }
 
     private boolean names(Task task) {

@@ -50,6 +50,10 @@ public record ContainerServer(Optional<DockerEngine> docker, Predicate<Container
         exchange.retarget(version(engine.api(), call) + call.engineTarget(container.id()));
         if (call.operation().equals("exec")) {
             createExec(exchange, engine.api(), container);
+        } else if (call.isRun() && container.state() != Container.State.CREATED) {
+            throw new HttpException(409, "its container was started by another client");
+        } else if (call.isRun()) {
+            engine.attachments().serve(exchange, container.id());
         } else {
             engine.networks().ids()
                     .translating(new ReverseProxy(engine.api().endpoint(), error -> error))

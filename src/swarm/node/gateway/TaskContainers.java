@@ -21,13 +21,17 @@ record TaskContainers(Optional<SwarmNode> member, EngineGateway gateway) impleme
         Optional<ContainerCall> call = ContainerCall.of(exchange.request());
         Optional<Task> task = call.flatMap(its -> member.flatMap(SwarmNode::manager)
                 .flatMap(manager -> its.task(manager.view())));
-        if (task.isEmpty() || isLocal(call.get())) {
+        boolean isRun = call.filter(ContainerCall::isRun).isPresent();
+        if (isRun && task.isEmpty()) {
+            throw new HttpException(503, "this node does not know the task's container yet");
+        }
+        if (task.isEmpty() || !isRun && isLocal(call.get())) {
             gateway.passThrough().handle(exchange);
             return;
         }
         exchange.retarget(call.get().target(task.get().containerId()));
         NodeId node = task.get().nodeId().orElseThrow();
-        if (node.equals(member.get().state().node()) && call.get().exec().isEmpty()) {
+        if (node.equals(member.get().state().node()) && call.get().exec().isEmpty() && !isRun) {
             gateway.passThrough().handle(exchange);
             return;
         }

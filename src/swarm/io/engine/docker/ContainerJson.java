@@ -18,6 +18,7 @@ import swarm.core.model.Mount;
 import swarm.core.model.PortAddresses;
 import swarm.core.model.PortConfig;
 import swarm.core.model.ResourceRequirements;
+import swarm.core.model.TaskSpec.LogDriver;
 import swarm.http.HttpReader;
 import swarm.io.engine.TmpfsFiles;
 import swarm.json.Json;
@@ -34,9 +35,9 @@ final class ContainerJson {
     /// the image and the engine. Departs: Docker sets no `stopTimeout`, so an engine that shuts
     /// down kills its tasks after ten seconds.
     record Body(String image, SortedMap<String, String> labels, List<String> env, boolean tty,
-            boolean openStdin, String hostname, String user, String workingDir, String stopSignal,
-            @WriteEmpty long stopTimeout, List<String> entrypoint, List<String> cmd,
-            Optional<ContainerSpec.Healthcheck> healthcheck,
+            boolean openStdin, boolean stdinOnce, String hostname, String user, String workingDir,
+            String stopSignal, @WriteEmpty long stopTimeout, List<String> entrypoint,
+            List<String> cmd, Optional<ContainerSpec.Healthcheck> healthcheck,
             SortedMap<String, Exposed> exposedPorts, HostConfig hostConfig) { }
 
     /// The settings that concern the host.
@@ -81,9 +82,10 @@ final class ContainerJson {
         ContainerSpec spec = request.spec();
         TreeMap<String, Exposed> exposed = new TreeMap<>();
         request.hostPorts().forEach(port -> exposed.put(port.targetKey(), new Exposed()));
+        boolean hasClient = request.logDriver().filter(LogDriver::isClient).isPresent();
         Json.Obj body = RecordCodec.toJson(new Body(local.image(), request.labels(), spec.env(),
-                spec.tty(), spec.openStdin(), spec.hostname(), spec.user(), spec.dir(),
-                spec.stopSignal(), seconds(spec.graceNs()), spec.command(), spec.args(),
+                spec.tty(), spec.openStdin() || hasClient, hasClient, spec.hostname(), spec.user(),
+                spec.dir(), spec.stopSignal(), seconds(spec.graceNs()), spec.command(), spec.args(),
                 spec.healthcheck(), exposed, hostConfig(request, local)), JsonView.API).asObj();
         return local.endpoints().isEmpty() ? body : body.with("NetworkingConfig",
                 Json.obj().with("EndpointsConfig", local.endpoints()));
@@ -131,7 +133,8 @@ final class ContainerJson {
                 bindings(request, local.hostAddresses()), limit.nanoCpus(), limit.memoryBytes(),
                 swap, request.resources().flatMap(ResourceRequirements::memorySwappiness),
                 Math.max(0, limit.pids()),
-                request.logDriver().map(to -> new LogConfig(to.name(), to.options())),
+                request.logDriver()
+                        .map(to -> new LogConfig(to.isClient() ? "none" : to.name(), to.options())),
                 request.host().deviceFiles(), request.host().privileged(),
                 request.host().shmBytes(), spec.oomScoreAdj(), CdiDevices.requests(request.host()));
     }

@@ -1,6 +1,7 @@
 package swarm.io.engine.docker;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import swarm.core.engine.EngineAnswer;
@@ -10,6 +11,7 @@ import swarm.core.model.Node;
 import swarm.core.model.Phrases;
 import swarm.core.model.Placement;
 import swarm.core.model.Resources;
+import swarm.core.model.TaskSpec;
 import swarm.json.Json;
 
 /// Converts a Docker engine's description of itself and its machine (GET /info).
@@ -62,11 +64,12 @@ final class EngineInfo {
     }
 
     private static List<Node.Plugin> plugins(Json.Obj said) {
-        List<Node.Plugin> plugins = new ArrayList<>();
+        List<Node.Plugin> plugins = new ArrayList<>(List.of(TaskSpec.LogDriver.CLIENT));
         for (String kind : KINDS) {
-            said.arr(kind).stream().map(Json::asStr).sorted()
+            said.arr(kind).stream().map(Json::asStr)
                     .forEach(name -> plugins.add(new Node.Plugin(kind, name)));
         }
+        plugins.sort(Comparator.comparing(Node.Plugin::type).thenComparing(Node.Plugin::name));
         return plugins;
     }
 }

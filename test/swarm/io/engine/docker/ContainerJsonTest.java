@@ -155,7 +155,8 @@ class ContainerJsonTest {
         assertEquals(List.of(GenericResource.of("gpu", "a"), GenericResource.of("ssd", 3)),
                 described.resources().genericResources());
         assertEquals("{a=b=c, disk=ssd}", described.engine().labels().toString());
-        assertEquals("[Log json-file, Log syslog, Network bridge, Network macvlan, Volume local]",
+        assertEquals("[Log json-file, Log swarm-run, Log syslog, Network bridge, Network macvlan, "
+                + "Volume local]",
                 described.engine().plugins().stream().map(p -> p.type() + " " + p.name()).toList()
                 .toString());
         assertTrue(EngineInfo.described(info.with("Swarm", Json.obj().with("LocalNodeState",
