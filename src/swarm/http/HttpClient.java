@@ -84,8 +84,10 @@ public final class HttpClient implements Closeable {
     /// the server need not read the whole body. The connection is not kept.
     public ClientResponse converse(Request request, Parts body) throws IOException {
         HttpConnection connection = HttpConnection.connect(endpoint, timeouts.connectMs());
+        // Without this header, an engine that refuses the request first waits for its body.
+        Headers headers = chunked(request).with("Expect", "100-continue");
         ClientResponse response = new HttpClient(endpoint, timeouts, 0)
-                .exchange(connection, request, chunked(request), new byte[0]);
+                .exchange(connection, request, headers, new byte[0]);
         if (response.status() == 200) {
             Thread.ofPlatform().daemon().name("body").start(new FutureTask<>(() -> {
                 sendChunks(connection, body);

@@ -24,7 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 import run.TestPaths;
 import swarm.core.agent.ContainerLabels;
 import swarm.http.ByteStream;
+import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
+import swarm.http.Headers;
+import swarm.http.HttpClient;
+import swarm.http.Request;
+import swarm.http.Timeouts;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.node.exec.ContainerServer;
 
@@ -128,6 +133,16 @@ class ExecSlow {
         assertEquals("y\n0", withRun("yes | run head -n 1; echo $?"));
         assertEquals("0", withRun("run wc -c <&-"));
         assertEquals("done", withRun("cd " + dir + "; mkfifo open; run echo done <>open"));
+    }
+
+    /// A manager of 0.14.0 passes the request of `service run` to its engine.
+    @Test void engineRefusesAConversationWithoutWaitingForItsBody() throws IOException {
+        HttpClient client = new HttpClient(Endpoint.parse(cluster.node(1).host()),
+                new Timeouts(5_000, 30_000, 30_000), 0);
+        try (ClientResponse answer = client.converse(
+                new Request("POST", "/v1.41/unknown", Headers.NONE), () -> new byte[0])) {
+            assertEquals(404, answer.status());
+        }
     }
 
     /// The engine buffers 1.3 MB. A command can end with a little more unread, which is dropped.
