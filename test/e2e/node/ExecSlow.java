@@ -24,7 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 import run.TestPaths;
 import swarm.core.agent.ContainerLabels;
 import swarm.http.ByteStream;
+import swarm.http.ClientResponse;
 import swarm.http.Endpoint;
+import swarm.http.Headers;
+import swarm.http.HttpClient;
+import swarm.http.Request;
+import swarm.http.Timeouts;
 import swarm.io.engine.docker.DockerEngine;
 import swarm.node.exec.ContainerServer;
 
@@ -113,6 +118,38 @@ class ExecSlow {
         assertEquals("web", manager.swarm("service", "ls", "--format", "{{.Name}}").ok().text());
         Lab.await("only the service's container is left", () -> cluster.engine(WORKER)
                 .docker("ps", "--all", "--quiet", "--filter", "name=-run-").ok().text().isEmpty());
+    }
+
+    /// Returns what a script prints, in which `run` runs a command of the service.
+    private static String withRun(String script) throws IOException {
+        Lab manager = cluster.node(1);
+        return manager.shell("run() { SWARM_HOST=" + manager.host() + " " + Lab.java() + " -jar "
+                + TestPaths.jar() + " service run web \"$@\"; }\n" + script).ok().text();
+    }
+
+    @Test void oneOffCommandGetsItsInputAsBytes(@TempDir Path dir) throws IOException {
+        withRun("cd " + dir + "; { head -c 3000000 /dev/urandom; printf '%20000s\\n'; } >sent\n"
+                + "run cat <sent >back && cmp sent back");
+        assertEquals("y\n0", withRun("yes | run head -n 1; echo $?"));
+        assertEquals("0", withRun("run wc -c <&-"));
+        assertEquals("done", withRun("cd " + dir + "; mkfifo open; run echo done <>open"));
+    }
+
+    /// A manager of 0.14.0 passes the request of `service run` to its engine.
+    @Test void engineRefusesAConversationWithoutWaitingForItsBody() throws IOException {
+        HttpClient client = new HttpClient(Endpoint.parse(cluster.node(1).host()),
+                new Timeouts(5_000, 30_000, 30_000), 0);
+        try (ClientResponse answer = client.converse(
+                new Request("POST", "/v1.41/unknown", Headers.NONE), () -> new byte[0])) {
+            assertEquals(404, answer.status());
+        }
+    }
+
+    /// The engine buffers 1.3 MB. A command can end with a little more unread, which is dropped.
+    @Test void readerThatWaitsForTheEndOfAOneOffCommandLosesNothing() throws IOException {
+        assertEquals("30000000", withRun("run head -c 30000000 /dev/zero </dev/null | { "
+                + "until docker -H " + cluster.node(1).host() + " service ls | grep -q "
+                + "'1/1 completed'; do sleep 0.1; done; wc -c; }"));
     }
 
     @Test void clientThatLeavesEndsItsStreamOnEveryNode() throws IOException {
