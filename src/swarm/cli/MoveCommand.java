@@ -1,8 +1,5 @@
 package swarm.cli;
 
-import static swarm.cli.command.Flag.flag;
-import static swarm.cli.command.ValueType.STRING;
-import static swarm.cli.command.ValueType.SWITCH;
 import static swarm.core.model.Units.NANOS_PER_MS;
 
 import java.util.ArrayList;
@@ -12,7 +9,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
-import swarm.cli.command.Flag;
 import swarm.core.model.Service;
 import swarm.core.replies.MoveProgress;
 import swarm.core.replies.NodeMove;
@@ -22,9 +18,6 @@ import swarm.json.Json;
 
 /// `swarm service move`: moves one slot with its partners, or all data of a node.
 final class MoveCommand {
-    static final List<Flag> FLAGS = List.of(ServiceCommands.DETACH,
-            flag("from", STRING, "Move all data of this node, in place of one slot's"),
-            flag("no-copy", SWITCH, "Copy nothing; the task gets the data that the node has"));
     private static final long POLL_MS = 200;
 
     /// A slot that moves, with the ids of its tasks from `before`.

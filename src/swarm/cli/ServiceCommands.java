@@ -1,6 +1,7 @@
 package swarm.cli;
 
 import static swarm.cli.command.Flag.flag;
+import static swarm.cli.command.ValueType.STRING;
 import static swarm.cli.command.ValueType.SWITCH;
 
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import swarm.json.Json;
 
 /// `swarm service …`: services and their tasks.
 final class ServiceCommands {
-    static final Flag DETACH =
+    private static final Flag DETACH =
             flag('d', "detach", SWITCH, "Do not wait until the service has converged");
     private static final ResourceCommands KIND =
             new ResourceCommands("/services", "Name", "ID=ID,Name=NAME,Mode=MODE,"
@@ -40,7 +41,10 @@ final class ServiceCommands {
                     ResourceCommands.LIST_FLAGS),
             new Command("move", "[SERVICE.SLOT] NODE",
                     "Move a slot's data to another node, with all tasks that use it",
-                    MoveCommand::run, MoveCommand.FLAGS),
+                    MoveCommand::run, List.of(DETACH,
+                            flag("from", STRING, "Move all data of this node, and not of one slot"),
+                            flag("no-copy", SWITCH,
+                                    "Copy nothing; the task gets the data that the node has"))),
             new Command("ps", "SERVICE [SERVICE...]", "List the tasks of services",
                     context -> TaskCommands.list(context, "service"), TaskCommands.FLAGS),
             new Command("rebalance", "[SERVICE...]",

@@ -5,6 +5,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 
 /// Calls one server. Keeps a limited number of reusable connections. The server may have closed a
@@ -89,9 +90,11 @@ public final class HttpClient implements Closeable {
         ClientResponse response = new HttpClient(endpoint, timeouts, 0)
                 .exchange(connection, request, headers, new byte[0]);
         if (response.status() == 200) {
-            Thread.ofPlatform().daemon().name("body").start(new FutureTask<>(() -> {
-                sendChunks(connection, body);
-                return true;
+            Thread.ofPlatform().daemon().name("body").start(new FutureTask<>(new Callable<>() {
+                @Override public Boolean call() throws IOException {
+                    sendChunks(connection, body);
+                    return true;
+                }
             }));
         }
         return response;

@@ -186,6 +186,7 @@ class GuideSoak {
         inDatabase(3, "sh -c 'echo two > /data/rows'").ok();
         follow("RETURN TO OLD DATA");
         assertEquals("two", node(3).sh("cat /var/lib/docker/volumes/shop_data/_data/rows"));
+        follow("SAVE AND LOAD DATA");
     }
 
     @Order(6)

@@ -260,7 +260,7 @@ class MoveGroupTest {
     @Test void drainMovesASlotWithOnlyPathsIfTheTargetHasTheSameFiles() {
         site.createOn("a", "api", PATH + "/conf");
         site.createOn("a", "kept", "--label swarm.data=pinned " + PATH + "/conf");
-        site.hasSameFiles = true;
+        leader.hasSameFiles = true;
         assertTrue(site.type("node update --availability drain a")
                 .contains("api.1 moves if another node has the same files"));
         assertEquals("", hosts("app") + hosts("kept"));
@@ -281,7 +281,7 @@ class MoveGroupTest {
 
     @Test void drainTakesNoPartnerOutOfAMove() {
         site.createOn("a", "cron", PATH + "/srv/app");
-        site.hasSameFiles = true;
+        leader.hasSameFiles = true;
         begin();
         leader.setStatus(site.swarm.id("a"), Node.Availability.DRAIN);
         leader.pass(1_000);

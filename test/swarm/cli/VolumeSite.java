@@ -15,14 +15,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import swarm.core.model.Cluster;
 import swarm.core.model.Epoch;
-import swarm.core.model.FetchOrder;
 import swarm.core.model.Mount;
 import swarm.core.model.MountTable;
 import swarm.core.model.MoveNote;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Task;
-import swarm.core.model.TaskState;
 import swarm.core.model.Volume;
 import swarm.core.scheduler.LeaderFixture;
 import swarm.core.slots.Shares;
@@ -44,15 +42,12 @@ final class VolumeSite {
     private final TreeMap<NodeId, TreeMap<String, Volume.Driver>> engines = new TreeMap<>();
     /// The nodes that neither report their volumes nor keep notes.
     final TreeSet<NodeId> silent = new TreeSet<>();
-    /// Whether all hosts have the same files in their paths.
-    boolean hasSameFiles;
 
     VolumeSite() {
         world.daemon = Optional.of(swarm);
         swarm.fix("GET /v1.41/info", "{'Swarm':{'LocalNodeState':'active','NodeID':'ida',"
                 + "'ControlAvailable':true}}");
         swarm.before = _ -> pass(1);
-        swarm.agents = this::runAgents;
         leader.configure(1);
         leader.view.nodes().forEach(node -> engines.put(node.id(), new TreeMap<>()));
         pass(1);
@@ -194,18 +189,11 @@ final class VolumeSite {
 
     void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
-            runAgents();
+            leader.runAgents();
             leader.view.tasks().stream().filter(Task::occupiesNode).forEach(this::createVolumes);
             engines.forEach(this::report);
             leader.pass(1_000);
         }
-    }
-
-    void runAgents() {
-        leader.view.tasks().stream().filter(task -> task.occupiesNode() && !hasSameFiles)
-                .filter(task -> task.copy().filter(FetchOrder::onlyCompares).isPresent())
-                .forEach(task -> leader.report(task, TaskState.REJECTED));
-        leader.runAgents();
     }
 
     private void report(NodeId node, TreeMap<String, Volume.Driver> volumes) {

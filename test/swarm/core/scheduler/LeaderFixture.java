@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import swarm.core.model.Cluster;
 import swarm.core.model.ClusterSpec;
 import swarm.core.model.Epoch;
+import swarm.core.model.FetchOrder;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
@@ -52,6 +53,8 @@ public final class LeaderFixture {
     private List<ControlLoop> loops = List.of();
     /// The latest view; replaced by each command.
     public View view = View.empty();
+    /// Whether all hosts have the same files in their paths.
+    public boolean hasSameFiles;
     /// Log index of the last command.
     private long index = 9;
     /// The virtual clock, in ms.
@@ -296,6 +299,9 @@ public final class LeaderFixture {
         boolean changed = true;
         while (changed) {
             changed = false;
+            view.tasks().stream().filter(task -> task.occupiesNode() && !hasSameFiles)
+                    .filter(task -> task.copy().filter(FetchOrder::onlyCompares).isPresent())
+                    .forEach(task -> report(task, TaskState.REJECTED));
             for (Task task : view.tasks()) {
                 Optional<TaskState> next = view.task(task.id()).filter(this::isReachable)
                         .flatMap(LeaderFixture::nextState);

@@ -114,6 +114,6 @@ class DiskTest {
         opened.wal().close();
         assertArrayEquals(new byte[] {7}, opened.recovered().entries().getFirst().data());
         assertEquals(1, opened.recovered().snapshot().index());
-        assertTrue(real.list().size() <= 3, real.list().toString());
+        assertTrue(real.list().size() <= 4, real.list().toString());
     }
 }

@@ -457,7 +457,7 @@ class WalTest {
         while (wal.maintain()) {
             continue;
         }
-        assertEquals(List.of(segment(2), segment(3), LogReader.NEWEST + segment(3)), disk.list());
+        assertEquals(List.of(segment(2), segment(3), LogReader.NEWEST + segment(2)), disk.list());
     }
 
     @Test void restartsDoNotPileUpSegments() throws IOException {

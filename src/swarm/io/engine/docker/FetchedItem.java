@@ -81,8 +81,8 @@ final class FetchedItem {
 
     /// Returns whether [HostTar] unpacks files with the ids of this `survey`, and not the engine,
     /// which maps ids that are not mapped yet.
-    boolean usesTar(Json.Obj survey) throws IOException {
-        String theirs = survey.str("IdMap");
+    boolean usesTar(FileSurvey survey) throws IOException {
+        String theirs = survey.idMap();
         boolean usesTar = theirs.equals(files.idMap()) && files.canUseTar(files.placeOf(item.to()));
         if (!usesTar && (item.isPath() || !theirs.isEmpty())) {
             throw new IOException("the engines of the two nodes map user ids differently; give "
@@ -99,7 +99,7 @@ final class FetchedItem {
 
     /// Writes the files. An empty volume is made anew, because only a volume with the label is
     /// known to be ours. The wait for the old task may have been long, so it is looked at again.
-    void receive(byte head, HttpClient.Parts tar, Json.Obj survey) throws IOException {
+    void receive(byte head, HttpClient.Parts tar, FileSurvey survey) throws IOException {
         if (item.isPath()) {
             receivePath(head, tar, survey);
             return;
@@ -128,7 +128,8 @@ final class FetchedItem {
     }
 
     /// A path gets its files only when all of the move are whole.
-    private void receivePath(byte head, HttpClient.Parts tar, Json.Obj survey) throws IOException {
+    private void receivePath(byte head, HttpClient.Parts tar, FileSurvey survey)
+            throws IOException {
         if (head == VolumeFrames.ABSENT) {
             throw new IOException("that node lacks it, or runs an older version");
         }
@@ -138,7 +139,7 @@ final class FetchedItem {
             StagedCopy copy = StagedCopy.of(path, task + "-" + copies.staged(task).size());
             copies.add(task, copy);
             copy.unpack(tar);
-            copy.createParents(survey.arr("Parents"));
+            copy.createParents(survey.parents());
         }
     }
 

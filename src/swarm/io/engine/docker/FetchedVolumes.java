@@ -93,8 +93,8 @@ final class FetchedVolumes {
 
     /// Records the partial copy of a path, before it exists. The caller has the claim.
     void add(String task, StagedCopy copy) throws IOException {
-        append(task, Json.obj().with("Stage", copy.stage().toString())
-                .with("Target", copy.target().toString()).text() + "\n");
+        append(task, Json.arr(List.of(copy.stage().toString(), copy.target().toString())).text()
+                + "\n");
     }
 
     private void append(String task, String text) throws IOException {
@@ -111,9 +111,9 @@ final class FetchedVolumes {
         Path file = file(task, isWhole(task) ? WHOLE : PARTIAL);
         List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
         return BlockingCalls.run("staged-copies", () -> lines.stream()
-                .map(line -> Json.parseOrNull(line.getBytes(StandardCharsets.UTF_8)).asObj())
-                .filter(line -> !line.str("Target").isEmpty())
-                .map(its -> new StagedCopy(Path.of(its.str("Stage")), Path.of(its.str("Target"))))
+                .map(line -> Json.parseOrNull(line.getBytes(StandardCharsets.UTF_8)).asArr())
+                .filter(paths -> !paths.isEmpty()).map(paths -> new StagedCopy(
+                        Path.of(paths.getFirst().asStr()), Path.of(paths.getLast().asStr())))
                 .filter(StagedCopy::exists).toList());
     }
 

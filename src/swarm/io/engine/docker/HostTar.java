@@ -31,9 +31,6 @@ final class HostTar {
     /// An error with the name of a very deep file, of which both ends are kept.
     private static final String TOO_LONG = "^(.{150}).{3,}(.{100})$";
 
-    /// The `bytes` of files on a disk, their `size` with holes, and a `stamp` of their state.
-    record Survey(long bytes, long size, long stamp) { }
-
     private HostTar() { }
 
     /// Returns whether this daemon has these programs, and may give files any owner.
@@ -79,7 +76,7 @@ final class HostTar {
     }
 
     /// The kernel sets the ctime of a file at each change. A file with several names counts once.
-    static Survey survey(Path top) throws IOException {
+    static FileSurvey survey(Path top) throws IOException {
         CRC32C stamp = new CRC32C();
         long[] sums = new long[2];
         run("find", List.of(top.toString(), "-ignore_readdir_race", "-printf",
@@ -94,7 +91,7 @@ final class HostTar {
                 stamp.update(line.getBytes(StandardCharsets.UTF_8));
             }
         });
-        return new Survey(sums[0], Math.max(sums[0], sums[1]), stamp.getValue());
+        return FileSurvey.of(sums[0], Math.max(sums[0], sums[1]), stamp.getValue());
     }
 
     /// Runs a program while `user` serves its pipes. Returns its first warning, if it succeeds.

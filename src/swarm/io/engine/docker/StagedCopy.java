@@ -10,7 +10,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import swarm.http.HttpClient;
-import swarm.json.Json;
 import swarm.runtime.Subprocess;
 
 /// The files of a path on their way to `target`, which is missing or empty. They are unpacked into
@@ -19,8 +18,6 @@ import swarm.runtime.Subprocess;
 /// Invariant: nothing outside `stage` is deleted, and only an empty file is replaced.
 record StagedCopy(Path stage, Path target) {
     private static final long SLOW_S = 3_600;
-    /// The mode of a parent that the source has not described, which root owns.
-    private static final int PRIVATE = 0700;
 
     /// An existing directory keeps its identity, because it may be a mount point.
     static StagedCopy of(Path path, String name) throws IOException {
@@ -56,18 +53,15 @@ record StagedCopy(Path stage, Path target) {
 
     /// Makes the missing parents of the target like those of the source, of which `owners` has
     /// the nearest first. A private one may be all that protects the files.
-    void createParents(List<Json> owners) throws IOException {
+    void createParents(List<FileSurvey.Owner> owners) throws IOException {
         Deque<Path> missing = new ArrayDeque<>();
         for (Path up = target.getParent(); !Files.exists(up); up = up.getParent()) {
             missing.push(up);
         }
         while (!missing.isEmpty()) {
-            Json.Obj like = missing.size() <= owners.size() ? owners.get(missing.size() - 1).asObj()
-                    : Json.obj().with("mode", PRIVATE);
-            Path parent = Files.createDirectory(missing.pop());
-            for (String attribute : List.of("uid", "gid", "mode")) {
-                Files.setAttribute(parent, "unix:" + attribute, (int) like.num(attribute));
-            }
+            FileSurvey.Owner like = missing.size() <= owners.size() ? owners.get(missing.size() - 1)
+                    : FileSurvey.Owner.ROOT_ALONE;
+            like.applyTo(Files.createDirectory(missing.pop()));
         }
     }
 

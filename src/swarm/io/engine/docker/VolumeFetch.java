@@ -17,7 +17,8 @@ import swarm.core.engine.EngineCall;
 import swarm.core.model.FetchOrder;
 import swarm.core.model.FileQuery;
 import swarm.core.model.Mount;
-import swarm.json.Json;
+import swarm.json.JsonException;
+import swarm.json.RecordCodec;
 import swarm.runtime.Deadline;
 import swarm.runtime.IoSupplier;
 import swarm.runtime.Time;
@@ -129,7 +130,7 @@ final class VolumeFetch {
             sort(vacant, filled);
             requireSame(filled, true);
             List<FetchedItem> all = Stream.concat(vacant.stream(), filled.stream()).toList();
-            List<Json.Obj> before = surveys(all);
+            List<FileSurvey> before = surveys(all);
             requireSame(filled, false);
             for (int i = 0; i < vacant.size(); i++) {
                 fetch(vacant.get(i), before.get(i));
@@ -174,8 +175,8 @@ final class VolumeFetch {
     }
 
     private void reserveRoom(FetchedItem own) throws IOException {
-        Json.Obj survey = survey(own, true);
-        long bytes = about(own, () -> survey.num(own.usesTar(survey) ? "Bytes" : "Size"));
+        FileSurvey survey = survey(own, true);
+        long bytes = about(own, () -> own.usesTar(survey) ? survey.bytes() : survey.size());
         Optional<Path> place = own.place();
         if (place.isPresent()) {
             FileStore disk = Files.getFileStore(place.get());
@@ -212,27 +213,31 @@ final class VolumeFetch {
         }
     }
 
-    private List<Json.Obj> surveys(List<FetchedItem> all) throws IOException {
-        List<Json.Obj> surveys = new ArrayList<>();
+    private List<FileSurvey> surveys(List<FetchedItem> all) throws IOException {
+        List<FileSurvey> surveys = new ArrayList<>();
         for (FetchedItem own : all) {
             surveys.add(survey(own, false));
         }
         return surveys;
     }
 
-    /// Returns what [VolumeSender] tells of an item; nothing if the source lacks it.
-    private Json.Obj survey(FetchedItem own, boolean early) throws IOException {
+    private FileSurvey survey(FetchedItem own, boolean early) throws IOException {
         return pull(own, Optional.of(new FileQuery(FileQuery.Kind.SURVEY, early)), frames -> {
             if (!frames.hasAnswer()) {
-                return Json.obj();
+                return FileSurvey.NONE;
             }
             byte[] answer = frames.next();
             frames.finish();
-            return Json.parseOrNull(answer).asObj();
-        }).orElse(Json.obj());
+            try {
+                return answer.length == 0 ? FileSurvey.NONE
+                        : RecordCodec.fromBytes(FileSurvey.class, answer);
+            } catch (JsonException malformed) {
+                throw new IOException(malformed.getMessage(), malformed);
+            }
+        }).orElse(FileSurvey.NONE);
     }
 
-    private void fetch(FetchedItem own, Json.Obj survey) throws IOException {
+    private void fetch(FetchedItem own, FileSurvey survey) throws IOException {
         String copying = "copying " + FetchOrder.describe(own.item.from()) + " from " + source();
         pull(own, Optional.empty(), frames -> {
             report(copying);

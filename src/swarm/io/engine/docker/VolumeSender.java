@@ -3,17 +3,15 @@ package swarm.io.engine.docker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import swarm.core.model.FileQuery;
 import swarm.http.ClientResponse;
 import swarm.json.Json;
+import swarm.json.JsonView;
+import swarm.json.RecordCodec;
 import swarm.runtime.BlockingCalls;
 import swarm.runtime.IoConsumer;
 
@@ -65,7 +63,7 @@ public final class VolumeSender {
                 sink.accept(new byte[] {head});
                 sendFiles(direct(name), holder, sink);
             } else if (query.get().kind() == FileQuery.Kind.SURVEY) {
-                sink.accept(part(survey(name, holder).text().getBytes(StandardCharsets.UTF_8)));
+                sink.accept(part(RecordCodec.toBytes(survey(name, holder), JsonView.LOG)));
             } else {
                 sendChecksums(holder, sink);
             }
@@ -123,30 +121,18 @@ public final class VolumeSender {
     }
 
     /// Without direct access, the engine's tar file stands for the files.
-    private Json.Obj survey(String name, VolumeHolder holder) throws IOException {
+    private FileSurvey survey(String name, VolumeHolder holder) throws IOException {
         Optional<Path> direct = direct(name);
-        HostTar.Survey found = direct.isPresent() ? HostTar.survey(direct.get()) : survey(holder);
-        List<Json> parents = new ArrayList<>();
-        for (Path up = direct.map(Path::getParent).orElse(null); up != null; up = up.getParent()) {
-            Json.Obj owner = Json.obj();
-            for (String attribute : List.of("uid", "gid", "mode")) {
-                owner = owner.with(attribute, (int) Files.getAttribute(up, "unix:" + attribute));
-            }
-            parents.add(owner);
+        if (direct.isPresent()) {
+            return HostTar.survey(direct.get()).at(direct.get(), files.idMap());
         }
-        return Json.obj().with("Bytes", found.bytes()).with("Size", found.size())
-                .with("Stamp", found.stamp()).with("IdMap", files.idMap())
-                .with("Parents", new Json.Arr(parents));
-    }
-
-    private static HostTar.Survey survey(VolumeHolder holder) throws IOException {
         CRC32C stamp = new CRC32C();
         long[] size = {0};
         sendFiles(Optional.empty(), holder, part -> {
             stamp.update(part);
             size[0] += part.length;
         });
-        return new HostTar.Survey(size[0], size[0], stamp.getValue());
+        return FileSurvey.of(size[0], size[0], stamp.getValue());
     }
 
     private static byte[] part(byte[] content) {

@@ -30,7 +30,7 @@ public final class EngineFields {
     /// Returns the chains that end none of these paths. `FirewallBackend` is read in the engine's
     /// own version, and an engine without it has only iptables. One without `CDISpecDirs` has no
     /// CDI, and `DiscoveredDevices` is read only from engines that have it. An image without
-    /// `Manifests` counts as one of a single platform.
+    /// `Manifests` counts as one of a single platform. `mtime` comes in a header.
     public static List<String> missing(Collection<String> paths) throws IOException {
         TreeSet<String> chains = new TreeSet<>();
         try (Stream<Path> files =
@@ -42,7 +42,8 @@ public final class EngineFields {
             }
         }
         assertTrue(chains.remove(".FirewallBackend.Driver") && chains.remove(".CDISpecDirs")
-                && chains.remove(".DiscoveredDevices") && chains.remove(".Manifests"));
+                && chains.remove(".DiscoveredDevices") && chains.remove(".Manifests")
+                && chains.remove(".mtime"));
         return chains.stream().filter(chain -> paths.stream().noneMatch(its -> its.endsWith(chain)))
                 .toList();
     }

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import swarm.http.HttpClient;
-import swarm.json.Json;
 
 /// The files of a move on their way through the host's `tar`, and their checksums.
 class HostTarTest {
@@ -93,7 +92,7 @@ class HostTarTest {
         }
         Path volume = Files.createDirectory(dir.resolve("volume"));
         HostTar.unpack(parts(packed(source)), volume, ".");
-        HostTar.Survey copy = HostTar.survey(volume);
+        FileSurvey copy = HostTar.survey(volume);
         assertTrue(copy.bytes() < 1 << 20 && copy.size() >= 1L << 30, copy.toString());
     }
 
@@ -104,8 +103,7 @@ class HostTarTest {
         Path target = dir.resolve(name);
         StagedCopy copy = StagedCopy.of(target, "task");
         copy.unpack(parts(packed(source)));
-        Json owner = Json.obj().with("uid", (int) Files.getAttribute(dir, "unix:uid"))
-                .with("gid", (int) Files.getAttribute(dir, "unix:gid")).with("mode", 0710);
+        FileSurvey.Owner owner = FileSurvey.Owner.of(source);
         copy.createParents(List.of(owner, owner));
         assertFalse(Files.exists(target.resolve("sub")));
         copy.publish();
