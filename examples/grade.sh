@@ -2,33 +2,35 @@
 # Grades an exercise. Prints one line for each point, and exits with 0 if all are earned. Copy it
 # for exercises of your own.
 #
-#     grade.sh               grade the lab of the user who runs it
-#     grade.sh containers    grade the nodes in containers
+#     grade.sh [EXERCISE]               grade the lab of the user who runs it
+#     grade.sh containers [EXERCISE]    grade the nodes in containers
 #
-# The exercise: in a swarm with the manager node1 and at least two workers, run a service `shop`
-# with four replicas, none of them on a manager. It must survive the loss of a worker.
+# The exercises:
+#     shop     In a swarm with the manager node1 and at least two workers, run a service `shop` with
+#              four replicas, none of them on a manager. It must survive the loss of a worker. This
+#              is the default.
+#     swarm    Form a swarm of five nodes, of which node1 and two others are managers. It must
+#              survive the loss of its leader.
 # shellcheck disable=SC2317 # the checks are called by `point`
 set -u
 
 here=$(dirname "$0")
 missed=0
+asked=1
 
-# The checks need three verbs: `manager` runs a command of swarm on node1, `lose` and `restore`
-# take the number of a node.
-case "$*" in
-"")
-    manager() { "$here/lab.sh" on 1 "$@"; }
-    lose() { "$here/lab.sh" kill "$1"; }
-    restore() { "$here/lab.sh" back "$1" 2>/dev/null; } ;;
-containers)
+# The checks need three verbs: `manager` runs a command of swarm on the node `asked`, `lose` and
+# `restore` take the number of a node.
+if [ "${1:-}" = containers ]; then
+    shift
     compose() { docker compose -f "$here/containers/compose.yml" "$@"; }
-    manager() { compose exec -T node1 swarm "$@" </dev/null; }
+    manager() { compose exec -T "node$asked" swarm "$@" </dev/null; }
     lose() { compose kill "node$1" 2>/dev/null; }
-    restore() { compose start "node$1" 2>/dev/null; } ;;
-*)
-    echo "usage: $0 [containers]" >&2
-    exit 2 ;;
-esac
+    restore() { compose start "node$1" 2>/dev/null; }
+else
+    manager() { "$here/lab.sh" on "$asked" "$@"; }
+    lose() { "$here/lab.sh" kill "$1"; }
+    restore() { "$here/lab.sh" back "$1" 2>/dev/null; }
+fi
 
 # Awards the point named $1 if the rest, a command, succeeds.
 point() {
@@ -77,7 +79,44 @@ survives_loss() {
     restore "$lost" && soon healthy && [ "$moved" -eq 0 ]
 }
 
-point "the swarm is healthy" soon healthy
-point "shop has four replicas, all on workers" four_on_workers none
-point "they stay on workers when one is lost" survives_loss
+# Whether `node ls` with the options after $1 lists $1 nodes.
+has_nodes() {
+    wanted=$1
+    shift
+    [ "$(manager node ls --quiet "$@" 2>/dev/null | grep -c .)" -eq "$wanted" ]
+}
+
+# Prints the numbers of the nodes whose status as a manager is $1.
+managers() {
+    manager node ls --format '{{.Hostname}} {{.ManagerStatus}}' 2>/dev/null |
+        sed -n "s/^node\([0-9]*\) $1\$/\1/p"
+}
+
+another_leads() { managers Leader | grep -qvx "$lost"; }
+
+# Loses the leader, and asks another manager from then on.
+survives_leader() {
+    has_nodes 3 --filter role=manager || return 1
+    lost=$(managers Leader)
+    asked=$(managers Reachable | head -n 1)
+    lose "$lost" || return 1
+    soon another_leads
+    elected=$?
+    restore "$lost" && soon healthy && [ "$elected" -eq 0 ]
+}
+
+case "$*" in
+"" | shop)
+    point "the swarm is healthy" soon healthy
+    point "shop has four replicas, all on workers" four_on_workers none
+    point "they stay on workers when one is lost" survives_loss ;;
+swarm)
+    point "the swarm is healthy" soon healthy
+    point "it has five nodes" has_nodes 5
+    point "three of them are managers" has_nodes 3 --filter role=manager
+    point "another manager leads when the leader is lost" survives_leader ;;
+*)
+    echo "usage: $0 [containers] [shop|swarm]" >&2
+    exit 2 ;;
+esac
 exit $missed

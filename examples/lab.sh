@@ -8,6 +8,7 @@
 #     lab.sh on leader raft status  run one on the manager that leads
 #     lab.sh on 3 docker ps         run Docker's client on node 3; ps lists that node's tasks
 #     lab.sh address 3              show the address of node 3
+#     lab.sh name demo              show a name for a stack or a volume that no other lab uses
 #     lab.sh wait 30                wait up to 30 s (default 60) until all nodes and replicas run
 #     lab.sh kill 2                 kill the daemon of node 2 with kill -9; its tasks run on
 #     lab.sh back 2                 start it again
@@ -21,8 +22,8 @@
 # The managers listen on port 2377, or on SWARM_LAB_PORT. JAVA names a java 25 or newer.
 #
 # Tasks are containers when a Docker engine answers (DOCKER_HOST, else /var/run/docker.sock) and an
-# image is there or can be made, otherwise plain processes. Labs on one engine share the names and
-# subnets of its networks, so only one of them at a time can have networks.
+# image is there or can be made, otherwise plain processes. Labs on one engine share the names of
+# its networks and volumes. So the second lab's `name demo` is demo-1, and it has its own subnets.
 #
 # A cut changes nothing outside the lab, and ends with the daemon: the daemon is killed, and started
 # again in a network namespace that has only loopback. Its socket is a file and still answers.
@@ -176,6 +177,10 @@ claim_addresses() {
     fail "cannot start the lab: all addresses are claimed; end a lab, or remove one of $claims.*"
 }
 
+# Prints the option for `init` that gives the lab its own subnets. The first lab has the usual ones,
+# which are taken from the other end of 10.0.0.0/8.
+pool() { [ "${net##*.}" -eq 0 ] || echo "--default-addr-pool=10.$((256 - ${net##*.})).0.0/16"; }
+
 # Whether $1 is a number from $2 to $3.
 within() {
     case $1 in '' | *[!0-9]* | 0?* | ??????*) return 1 ;; esac
@@ -227,7 +232,8 @@ END
 }
 
 form() {
-    $tell 1 init --dispatcher-heartbeat 1s --advertise-addr "$net.1:$port"
+    subnets=$(pool)
+    $tell 1 init --dispatcher-heartbeat 1s --advertise-addr "$net.1:$port" ${subnets:+"$subnets"}
     token=$(on 1 join-token --quiet manager)
     for one in $(seq 2 "$count"); do
         [ "$one" -ne $((managers + 1)) ] || token=$(on 1 join-token --quiet worker)
@@ -358,6 +364,7 @@ begin() {
         shift
         set -- "$@" "$(by_address "$word")"
     done
+    [ "$verb" != init ] || [ -z "$(pool)" ] || set -- "$(pool)" "$@"
     on "$node" "$verb" --advertise-addr "$net.$node:$port" "$@"
 }
 
@@ -387,6 +394,7 @@ use_docker() {
             shift
             set -- "$@" "$(by_address "$word")"
         done
+        [ "$verb" != init ] || [ -z "$(pool)" ] || set -- "$(pool)" "$@"
         set -- swarm "$verb" --advertise-addr "$addr" --listen-addr "$addr" "$@" ;;
     "ps "* | "container ls" | "container list" | "container ps") set -- "$@" --filter "$own" ;;
     esac
@@ -396,6 +404,12 @@ use_docker() {
 address() {
     need_node "${1:-}"
     echo "$net.$1"
+}
+
+name() {
+    need_lab
+    [ $# -eq 1 ] || fail "usage: $0 name WORD"
+    if [ "${net##*.}" -eq 0 ]; then echo "$1"; else echo "$1-${net##*.}"; fi
 }
 
 # Whether the swarm has a leader, all its nodes are ready, and each service has all its replicas
@@ -482,12 +496,12 @@ each() {
     for one; do "$deed" "$one"; done
 }
 
-help() { sed -n '4,17s/^# \{0,4\}//p' "$0"; }
+help() { sed -n '4,18s/^# \{0,4\}//p' "$0"; }
 
 verb=${1:-up}
 [ $# -eq 0 ] || shift
 case $verb in
-up | address) $verb "$@" ;;
+up | address | name) $verb "$@" ;;
 down | heal | help) $verb ;;
 wait) wait_until_healthy "$@" ;;
 on) use "$@" ;;

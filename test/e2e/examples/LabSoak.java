@@ -62,6 +62,13 @@ class LabSoak {
         assertEquals("pass pass FAIL", graded.lines().getLast(), graded.out());
     }
 
+    @Test void gradingOfTheFirstExerciseLosesTheLeader() throws IOException {
+        CommandResult graded = run("""
+                examples/lab.sh up --no-demo 3 2
+                examples/grade.sh swarm | cut -c 1-4 | xargs""").ok();
+        assertEquals("pass pass pass pass", graded.lines().getLast(), graded.out());
+    }
+
     @Test void failedLabStartLeavesNothing() throws IOException {
         try (ServerSocket _ = new ServerSocket(2377, 1, InetAddress.ofLiteral("127.0.0.2"))) {
             CommandResult up = run("make lab");

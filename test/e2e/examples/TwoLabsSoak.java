@@ -41,6 +41,8 @@ class TwoLabsSoak {
             assertEquals(List.of("node1 Ready", "node2 Ready", "node3 Ready"),
                     lab(ANN, NODES).ok().lines());
             assertEquals("the lab has nodes 1 to 2, not \"3\"\n", lab(BOB, "kill 3").err());
+            assertNotEquals(lab(ANN, "name db").ok().text(), lab(BOB, "name db").ok().text());
+            assertNotEquals(subnet(ANN), subnet(BOB));
             gradeAnn();
             assertEquals("", lab(BOB, "on 1 service ls -q").ok().text());
             lab(BOB, SHOP.replace("-q", "-d")).ok();
@@ -58,7 +60,14 @@ class TwoLabsSoak {
         TempDirectory.remove(dir);
     }
 
+    private String subnet(int user) throws IOException {
+        String network = "on 1 docker network ";
+        lab(user, network + "create --driver overlay back").ok();
+        return lab(user, network + "inspect -f '{{.IPAM.Config}}' back").ok().text();
+    }
+
     private void gradeAnn() throws IOException {
+        assertEquals("pass FAIL FAIL FAIL", marks(as(ANN, "examples/grade.sh swarm")));
         CommandResult early = as(ANN, "examples/grade.sh");
         assertEquals(List.of(1, "pass FAIL FAIL"), List.of(early.status(), marks(early)));
         lab(ANN, SHOP).ok();
@@ -75,8 +84,8 @@ class TwoLabsSoak {
 
     private CommandResult as(int user, String command) throws IOException {
         CommandResult result = CommandResult.run("setpriv", "--reuid=" + user, "--regid=" + user,
-                "--clear-groups", "env", "-i", "-C", dir.toString(), "PATH=/usr/bin:/bin",
-                "HOME=" + dir, "TMPDIR=" + dir, "JAVA=" + Lab.java(),
+                "--clear-groups", "env", "-i", "-C", dir.toString(), "HOME=" + dir,
+                "PATH=/usr/local/bin:/usr/bin:/bin", "TMPDIR=" + dir, "JAVA=" + Lab.java(),
                 "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC", "sh", "-c", command);
         return new CommandResult(result.command(), result.status(), result.out(),
                 result.err().replaceAll("Picked up JAVA_TOOL_OPTIONS.*\n", ""), result.ms());
