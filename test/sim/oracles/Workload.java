@@ -19,6 +19,8 @@ public final class Workload {
     public boolean removed;
     /// Whether its update was paused at the last rest.
     public boolean paused;
+    /// Whether a host has ever been made to reject its update.
+    public boolean wasRejected;
     /// Follows the update or rollback that was requested last.
     public UpdateOracle update = new UpdateOracle();
 

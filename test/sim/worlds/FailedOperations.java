@@ -45,9 +45,10 @@ final class FailedOperations {
         world.pass(endMs - world.cluster.ms());
     }
 
-    /// Any update runs a job again, and resumes a paused update.
+    /// Any update runs a job again, resumes a paused update, and ends the avoidance of a node.
     private boolean suits(Workload service) {
-        return !service.removed && !service.job() && !service.onePerHost() && !service.paused;
+        return !service.removed && !service.job() && !service.onePerHost() && !service.paused
+                && !service.wasRejected;
     }
 
     private void rebalance(Json.Obj plan) {

@@ -200,6 +200,7 @@ final class ServiceOperations {
     private void updateWhileRejected(Workload service) {
         SimHost host = world.any(world.runsOf(service)).host();
         world.log("host " + host.number + " rejects " + service.name());
+        service.wasRejected = true;
         host.engine.refused.add(service.name());
         update(service, specs.changed(service.spec), _ -> true);
         if (!service.restarts() || service.restartPolicy().num("MaxAttempts") > 0) {

@@ -45,8 +45,7 @@ final class NodeInfo {
     private final TreeMap<ServiceId, Integer> leavingOf = new TreeMap<>();
     private final TreeMap<String, Integer> hostPorts = new TreeMap<>();
 
-    /// The times of recent failures, by service and spec. Unlike the service's version, the spec
-    /// outlasts scaling and a rollback.
+    /// The times of recent failures, by service and spec, since the service's last update.
     private final TreeMap<ServiceId, Map<TaskSpec, Deque<Long>>> failures = new TreeMap<>();
 
     NodeInfo(Node node) {
@@ -164,6 +163,10 @@ final class NodeInfo {
         while (times.size() > FAILURES_KEPT) {
             times.removeFirst();
         }
+    }
+
+    void forgetFailures(ServiceId service) {
+        failures.remove(service);
     }
 
     /// Returns whether tasks like this one keep failing on the node.

@@ -377,18 +377,16 @@ final class PlannedSlotsTest extends AppStories {
         assertEquals(n1, running().getLast().nodeId().orElseThrow());
     }
 
-    @Test void aNodeThatRejectsATaskIsStillAvoidedAfterAFailedUpdate() {
-        start(1, "", "'FailureAction':'rollback'");
+    @Test void aRepairedNodeGetsTheReplicasOfTheNextScaling() {
+        start(1, "", "'Parallelism':1");
         NodeId n2 = leader.node("n2");
         leader.rejecting.add(n2);
         change("\"Replicas\":1", "\"Replicas\":2");
         run(10);
-        deploy("missing");
-        run(20);
-        assertEquals("rollback_completed", updateState());
+        assertEquals(n1, newest().nodeId().orElseThrow());
         leader.rejecting.clear();
         change("\"Replicas\":2", "\"Replicas\":3");
-        assertEquals(n1, newest().nodeId().orElseThrow());
+        assertEquals(n2, newest().nodeId().orElseThrow());
     }
 
     private NodeId loseTheStartingTaskOfAnUpdate() {
