@@ -201,10 +201,13 @@ class MoveTest {
         export();
         byte[] good = seal();
         world.saved.put("text", "hello".getBytes(StandardCharsets.UTF_8));
+        world.saved.put("wide", ("\ufeff" + new String(good, StandardCharsets.ISO_8859_1))
+                .getBytes(StandardCharsets.UTF_16LE));
         world.saved.put("cut", Arrays.copyOf(good, good.length - 40));
         world.saved.put("backup", sealed("{\"Part\":1}\n{\"Part\":2}\n"));
         world.saved.put("newer", sealed("{\"SwarmExport\":2}"));
         for (List<String> bad : List.of(List.of("text", "cannot import: text is not an export"),
+                List.of("wide", "PowerShell"),
                 List.of("cut", "cannot import: "), List.of("backup", "use `swarm restore`"),
                 List.of("newer", "a newer version"), List.of("none", "no such file"))) {
             assertEquals(1, run(next, "import", "--partial", bad.getFirst()));

@@ -70,6 +70,10 @@ public final class SealedFiles {
         try (InputStream in = environment.open(piped ? Environment.STANDARD : file)) {
             byte[] head = in.readNBytes(HEAD_BYTES);
             int start = Backup.start(head);
+            if (start < 0 && Backup.isReencoded(head)) {
+                throw new IOException(place + " was converted as text, as by `>` in PowerShell, "
+                        + "and is damaged; make it again, with the file as an argument");
+            }
             if (start < 0 || start > 0 && !piped) {
                 throw new IOException(place + " is not " + expected);
             }

@@ -90,6 +90,12 @@ public final class Backup {
                 .indexOf(new String(about, 0, Long.BYTES + 1, StandardCharsets.ISO_8859_1));
     }
 
+    /// Returns whether these bytes have the beginning of a backup that was converted to UTF-16.
+    public static boolean isReencoded(byte[] bytes) {
+        return start(new String(bytes, StandardCharsets.UTF_16LE)
+                .getBytes(StandardCharsets.ISO_8859_1)) >= 0;
+    }
+
     /// Opens the file at `place`, which begins with `head`, with the first passphrase that fits.
     ///
     /// @throws IOException with a one-sentence message if no passphrase fits or the header is
