@@ -6,17 +6,12 @@ import java.io.OutputStream;
 import java.util.Optional;
 import swarm.json.Content;
 import swarm.runtime.IoConsumer;
-import swarm.runtime.Time;
+import swarm.runtime.TimeSlice;
 
 /// Sends the body of a response in parts while it is made, to a client or to another manager. A
 /// short body is not sent here, because its receiver gets it faster in one message with the head.
-///
-/// Virtual threads are not time-sliced, so a long body sleeps now and then. Otherwise the
-/// heartbeats of agents would wait for it.
 public final class BodyParts extends OutputStream {
     private static final int PART_BYTES = 64 << 10;
-    /// Making this many parts takes a few milliseconds.
-    private static final int BURST_PARTS = 8;
 
     /// The receiver of a long body.
     public interface Receiver {
@@ -29,8 +24,7 @@ public final class BodyParts extends OutputStream {
     private final ByteArrayOutputStream part = new ByteArrayOutputStream();
     /// Present once the head was sent.
     private Optional<IoConsumer<byte[]>> parts = Optional.empty();
-    /// The number of parts that were sent.
-    private long sent;
+    private final TimeSlice slice = new TimeSlice();
 
     private BodyParts(Receiver receiver) {
         this.receiver = receiver;
@@ -70,8 +64,6 @@ public final class BodyParts extends OutputStream {
         }
         parts.get().accept(part.toByteArray());
         part.reset();
-        if (++sent % BURST_PARTS == 0) {
-            Time.pause(1);
-        }
+        slice.yieldIfOver();
     }
 }

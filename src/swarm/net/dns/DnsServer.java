@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import swarm.runtime.HostInterface;
 import swarm.runtime.Time;
+import swarm.runtime.TimeSlice;
 
 /// The DNS server of one network, at the gateway's address. A container asks the engine's resolver,
 /// 127.0.0.11, which forwards to this one what it does not know. The source address is the
@@ -95,8 +96,9 @@ public final class DnsServer implements AutoCloseable {
             if (tcp.isEmpty()) {
                 ServerSocket socket = new ServerSocket(PORT, BACKLOG, address);
                 tcp = Optional.of(socket);
+                TimeSlice slice = new TimeSlice();
                 Thread.ofVirtual().name("dns-tcp")
-                        .start(() -> repeat(socket::isClosed, () -> accept(socket)));
+                        .start(() -> repeat(socket::isClosed, () -> accept(socket, slice)));
             }
         } catch (BindException inUse) {
             return;
@@ -160,7 +162,7 @@ public final class DnsServer implements AutoCloseable {
         }
     }
 
-    private void accept(ServerSocket socket) throws IOException {
+    private void accept(ServerSocket socket, TimeSlice slice) throws IOException {
         Socket connection = socket.accept();
         String client = connection.getInetAddress().getHostAddress();
         if (!names.get().serves(client)
@@ -168,7 +170,7 @@ public final class DnsServer implements AutoCloseable {
             connection.close();
         }
         // A flood would never let this virtual thread block.
-        Thread.yield();
+        slice.yieldIfOver();
     }
 
     /// Answers on a thread of its own and returns true, unless the client has its share of slots.

@@ -24,6 +24,7 @@ import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Link;
 import swarm.json.Json;
 import swarm.runtime.Time;
+import swarm.runtime.TimeSlice;
 
 /// Passes images from nodes that have them to nodes that need them for a task, on the leader, which
 /// is the only one with links to all nodes. Nodes that need the same image share an [ImageTransfer]
@@ -171,10 +172,11 @@ public final class ImageForwarder {
         String host = view.node(from.peerNode())
                 .map(node -> node.description().hostname()).orElse("another node");
         to.begin((id + " " + host).getBytes(StandardCharsets.UTF_8));
-        byte[] part = next(from);
+        byte[] part = from.receive();
         close(to);
-        for (; part.length > 0; part = next(from)) {
+        for (TimeSlice slice = new TimeSlice(); part.length > 0; part = from.receive()) {
             to.give(part);
+            slice.yieldIfOver();
         }
         to.give(ImageTransfer.END);
     }
@@ -184,14 +186,6 @@ public final class ImageForwarder {
         synchronized (starting) {
             starting.values().remove(transfer);
         }
-    }
-
-    /// Returns the next part of an image. Virtual threads are not time-sliced, and a fast stream
-    /// always has a next part. Therefore its thread sleeps once for each part: after
-    /// `Thread.yield` it would often be the next one to run, and heartbeats would wait.
-    static byte[] next(Link from) throws IOException {
-        Time.pause(1);
-        return from.receive();
     }
 
     /// Returns the groups of nodes to ask in turn. Those of the asker's platform come first. The

@@ -21,6 +21,7 @@ import swarm.io.wire.Protocol;
 import swarm.json.Json;
 import swarm.runtime.Deadline;
 import swarm.runtime.Time;
+import swarm.runtime.TimeSlice;
 
 /// Gets images for this node's tasks from other nodes, through the leader. The engine takes each
 /// part before the next one is read.
@@ -61,7 +62,11 @@ public record ImageReceiver(Supplier<Dialer> dialers, Supplier<List<String>> man
             Link leader = open.getLast();
             String[] idAndHost = new String(leader.receive(), StandardCharsets.UTF_8).split(" ", 2);
             source.accept(idAndHost[1]);
-            return Optional.of(images.load(image, idAndHost[0], () -> ImageForwarder.next(leader)));
+            TimeSlice slice = new TimeSlice();
+            return Optional.of(images.load(image, idAndHost[0], () -> {
+                slice.yieldIfOver();
+                return leader.receive();
+            }));
         } catch (HttpException refused) {
             if (refused.status() == BUSY) {
                 throw refused;

@@ -10,7 +10,7 @@ import swarm.io.engine.docker.ImageOrigins;
 import swarm.io.transport.StreamSender;
 import swarm.io.wire.Link;
 import swarm.runtime.EventLog;
-import swarm.runtime.Time;
+import swarm.runtime.TimeSlice;
 
 /// Sends an image of this node's engine to the leader, for other nodes. The first frame is the
 /// image's id, and the others are the parts of its archive. `images` is empty on a node whose tasks
@@ -58,11 +58,11 @@ public record ImageSender(Optional<DockerImages> images, StreamSender streams, E
         }
     }
 
-    /// Pauses before each part, for the reason given at [ImageForwarder#next].
     private void write(String image, String id, Link link) throws IOException {
         link.send(id.getBytes(StandardCharsets.US_ASCII));
+        TimeSlice slice = new TimeSlice();
         images.orElseThrow().save(ImageReference.hasDigest(image) ? image : id, part -> {
-            Time.pause(1);
+            slice.yieldIfOver();
             link.send(part);
         });
     }

@@ -10,7 +10,7 @@ import swarm.core.store.View;
 import swarm.core.volumes.CopyGrant;
 import swarm.io.transport.StreamBroker;
 import swarm.io.wire.Link;
-import swarm.runtime.Time;
+import swarm.runtime.TimeSlice;
 
 /// Passes a volume from a slot's home to the node of its next task. It runs on the leader, which
 /// both nodes dial, and holds one frame at a time. `views` returns the present state.
@@ -37,16 +37,16 @@ public record VolumeForwarder(StreamBroker streams, Supplier<View> views) {
         };
     }
 
-    /// Pauses for each frame, so that the heartbeats of agents do not wait for a fast stream.
     private void pass(Link source, Link asker, RpcRequest.PullVolume pull) throws IOException {
         StreamBroker.accept(asker);
         StreamBroker.onClose(asker, source::close);
+        TimeSlice slice = new TimeSlice();
         for (byte[] frame = source.receive(); frame.length > 0; frame = source.receive()) {
             if (views.get().task(pull.task()).filter(task -> task.wanted()).isEmpty()) {
                 throw new IOException("the move of volume " + pull.volume() + " was undone");
             }
             asker.send(frame);
-            Time.pause(1);
+            slice.yieldIfOver();
         }
         asker.goodbye();
     }

@@ -17,6 +17,7 @@ import swarm.io.wire.Protocol;
 import swarm.runtime.Deadline;
 import swarm.runtime.IoConsumer;
 import swarm.runtime.Time;
+import swarm.runtime.TimeSlice;
 
 /// Asks the leader for the volumes of this node's tasks.
 public record VolumeReceiver(Supplier<Dialer> dialers, Supplier<List<String>> managers) {
@@ -33,7 +34,8 @@ public record VolumeReceiver(Supplier<Dialer> dialers, Supplier<List<String>> ma
                 return RpcClient.ask(open.getLast(), request, Deadline.NEVER);
             }, Time.now() + LEADER_MS).ask(managers.get(), new RpcRequest.PullVolume(task, volume),
                     RpcReply.Result.class);
-            reader.accept(() -> next(open.getLast()));
+            TimeSlice slice = new TimeSlice();
+            reader.accept(() -> next(open.getLast(), slice));
             return true;
         } catch (HttpException refused) {
             if (refused.status() != VolumeForwarder.TOO_EARLY) {
@@ -45,10 +47,9 @@ public record VolumeReceiver(Supplier<Dialer> dialers, Supplier<List<String>> ma
         }
     }
 
-    /// Pauses for each frame, like the [VolumeForwarder].
-    private static byte[] next(Link leader) throws IOException {
+    private static byte[] next(Link leader, TimeSlice slice) throws IOException {
         try {
-            Time.pause(1);
+            slice.yieldIfOver();
             return leader.receive();
         } catch (IOException lost) {
             throw new IOException("the link to that node or to the leader was lost", lost);

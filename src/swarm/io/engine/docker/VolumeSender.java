@@ -12,6 +12,7 @@ import swarm.http.Request;
 import swarm.json.Json;
 import swarm.runtime.IoConsumer;
 import swarm.runtime.Time;
+import swarm.runtime.TimeSlice;
 
 /// Reads a volume of this node for a move, as [VolumeFrames]. It changes nothing in the volume.
 ///
@@ -64,13 +65,14 @@ public record VolumeSender(DockerApi api) {
     private static void sendParts(ClientResponse tar, IoConsumer<byte[]> sink) throws IOException {
         byte[] tail = {};
         long total = 0;
+        TimeSlice slice = new TimeSlice();
         byte[] buffer = new byte[1 + PART_BYTES];
         buffer[0] = VolumeFrames.PART;
         for (int count; (count = tar.body().readNBytes(buffer, 1, PART_BYTES)) > 0; ) {
             sink.accept(Arrays.copyOf(buffer, 1 + count));
             total += count;
             tail = Arrays.copyOfRange(buffer, 1 + Math.max(0, count - TRAILER.length), 1 + count);
-            Time.pause(1);
+            slice.yieldIfOver();
         }
         boolean isWhole = total > 0 && total % TarHeader.BLOCK_BYTES == 0
                 && Arrays.equals(tail, new byte[tail.length]);
