@@ -15,6 +15,8 @@ public final class Main {
         // By default the JDK starts programs through its lib/jspawnhelper, which refuses this JVM
         // once the JDK is updated (JDK-8325621). The first `System.getenv` reads the property.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
+        // Otherwise the JDK makes a class for each constructor and accessor of `RecordCodec`.
+        System.getProperties().putIfAbsent("jdk.reflect.useNativeAccessorOnly", "true");
         Relaunch.ifNeeded(args);
         Cli.main(args);
     }

@@ -42,6 +42,10 @@ public final class Daemon {
     private static final Path HOSTNAME = Path.of("/proc/sys/kernel/hostname");
     /// The interval at which problems and the counts of floods are logged.
     private static final long LOG_MS = 1_000;
+    /// How long the loading of classes waits for an `init` or `join` to arrive, and then to end.
+    private static final long COMMAND_MS = 1_000;
+    private static final long CHANGE_MS = 10_000;
+    private static final long POLL_MS = 50;
 
     private final MemoryExit memory = new MemoryExit();
     private final EventLog log =
@@ -154,7 +158,7 @@ public final class Daemon {
             memory.endLoading();
             server.start();
             ports.start(server, lifecycle);
-            JarClasses.loadAll(log);
+            Thread.ofPlatform().daemon().name("classes").start(() -> loadClasses(lifecycle));
             log.info("swarm daemon ready on " + settings.host());
             IdleCollector collector = IdleCollector.ofThisProcess();
             ProblemLog problems = new ProblemLog();
@@ -169,6 +173,13 @@ public final class Daemon {
         } catch (OutOfMemoryError e) {
             memory.check(e);
         }
+    }
+
+    /// Loads the classes after the `init` or `join` that may have started this daemon.
+    private void loadClasses(Lifecycle lifecycle) {
+        Time.poll(Time.now() + COMMAND_MS, POLL_MS, () -> lifecycle.member().isPresent());
+        Time.poll(Time.now() + CHANGE_MS, POLL_MS, () -> !lifecycle.isChanging());
+        JarClasses.loadAll(log);
     }
 
     /// Logs the node's problems and the counts of floods, for `IdleCollector.CHECK_MS`. Returns
