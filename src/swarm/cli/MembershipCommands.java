@@ -54,6 +54,7 @@ final class MembershipCommands {
             flag("data-path-addr", STRING, "Address or interface for the traffic of containers"),
             flag("listen-addr", STRING,
                     "Address or interface to listen at (default 0.0.0.0:2377)"));
+    private static final String LOOPBACK = "(127(\\.\\d+){3}|localhost|\\[::1])(:\\d+)?";
     /// The status of a request that was valid, but could not be performed.
     private static final int FAILED = 500;
 
@@ -92,6 +93,9 @@ final class MembershipCommands {
                 : Text.file(file, context.environment);
         Json.Obj body = joining(args).with("JoinToken", Text.pasted(token))
                 .with("RemoteAddrs", Json.arr(List.of(Text.pasted(args.first()))));
+        if (Text.pasted(args.first()).matches(LOOPBACK)) {
+            args.global.nameAfterDirectory(context.environment);
+        }
         boolean mayResume = context.environment.startDaemon();
         Outcome outcome = post(context, "/swarm/join", body,
                 "the managers to admit this node, and for it to be ready");

@@ -64,6 +64,7 @@ final class ScriptedEnvironment implements Environment {
     /// Whether no daemon is running, so that `startDaemon` has to start one.
     boolean isDown;
     boolean isRoot = true;
+    Hints hints = new Hints("swarm", "sudo swarm", false);
     boolean isInSocketsGroup;
     String input = "";
     /// Standard input as a stream; empty if it is one of the `saved` files.
@@ -405,7 +406,7 @@ final class ScriptedEnvironment implements Environment {
 
     @Override
     public Hints hints() {
-        return new Hints("swarm", "sudo swarm", false);
+        return hints;
     }
 
     private static String decoded(String target) {

@@ -130,6 +130,16 @@ class TaskNamesTest {
         assertTrue(site.expect(0, "status --check").contains("web is healthy again"));
     }
 
+    @Test void outputOfAHealthCheckIsNotRespelled() {
+        start("web", "v1");
+        Task task = last(TaskState.RUNNING);
+        change(task, task.status().withState(site.leader.wallClock(), TaskState.FAILED, "")
+                .withProblem(Problem.Kind.UNHEALTHY.of("`swarm leave`")));
+        site.world.hints = new Hints("mine", "sudo mine", false);
+        String shown = site.expect(0, "status").replaceAll("\\s+", " ");
+        assertTrue(shown.contains("`swarm leave`") && shown.contains("mine service "), shown);
+    }
+
     @Test void noRemedyRunsAJobAgain() {
         site.swarm.call("POST /secrets/create", "{'Name':'pw','Data':'MQ=='}");
         start("job", "--secret pw --mode replicated-job once");
@@ -145,6 +155,15 @@ class TaskNamesTest {
         String shown = site.expect(1, "status --check");
         assertEquals(2, shown.split("service\\s+update").length, shown);
         assertTrue(shown.contains("app has the old content"), shown);
+    }
+
+    @Test void adviceKeepsTheTypedDaemonUnlessItIsForAnotherHost() {
+        Hints hints = new Hints("swarm", "sudo swarm", false).withDaemon(" -H tcp://m");
+        assertEquals("Run `swarm -H tcp://m leave` here, or `swarm -H tcp://m node rm b`.",
+                hints.spell("Run `swarm leave` here, or `swarm node rm b`."));
+        String elsewhere = "`swarm leave` on b, `swarm unlock` there, `swarm install`, "
+                + "`swarm -H unix:///s leave`";
+        assertEquals(elsewhere, hints.spell(elsewhere));
     }
 
     @Test void adviceForAManagerNamesNoOtherNodeOfALab() {

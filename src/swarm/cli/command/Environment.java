@@ -150,9 +150,9 @@ public interface Environment extends Api {
     /// Returns whether the user is root.
     boolean root();
 
-    /// Returns the command that starts this program.
+    /// Returns the command that starts this program for the same daemon.
     default String program() {
-        return hints().program();
+        return hints().program() + hints().daemon();
     }
 
     Hints hints();

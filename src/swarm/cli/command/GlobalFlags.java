@@ -3,6 +3,7 @@ package swarm.cli.command;
 import static swarm.cli.command.Flag.flag;
 import static swarm.cli.command.ValueType.STRING;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,8 +23,11 @@ public final class GlobalFlags {
             flag('H', "host", STRING,
                     "The daemon's socket, or tcp://HOST:PORT (SWARM_HOST; default @host)"),
             flag("hostname", STRING, "This node's name (SWARM_HOSTNAME)"));
+    private static final String HOSTNAME = "/proc/sys/kernel/hostname";
     /// The values by the flags' names. Filled by the parser, then by `complete`.
     private final TreeMap<String, String> values = new TreeMap<>();
+    /// The values of `--data-dir` and `--host` as they are on the command line.
+    private final TreeMap<String, String> typed = new TreeMap<>();
     /// Whether `complete` has chosen the [HostNode] for a user who has no daemon.
     private boolean fellBack;
     /// Whether it has chosen the usual place of a user's daemon, although the host has a node.
@@ -42,6 +46,9 @@ public final class GlobalFlags {
         boolean mine = flag == find(flag.name(), false);
         if (mine && !value.isEmpty()) {
             values.put(flag.name(), value);
+            if (List.of("data-dir", "host").contains(flag.name())) {
+                typed.put(flag.name(), value);
+            }
         }
         return mine;
     }
@@ -96,6 +103,23 @@ public final class GlobalFlags {
         fellBack = !besideHostNode;
         if (fellBack) {
             values.put("host", HostNode.ADDRESS);
+        }
+    }
+
+    /// Returns the options of the command line that name the daemon, each word after a space.
+    public String typedDaemon() {
+        StringBuilder words = new StringBuilder();
+        typed.forEach((name, value) -> words.append(" --" + name + " " + Hints.quoted(value)));
+        return words.toString();
+    }
+
+    /// Names a new node after its host and its typed state directory, unless it has a name. For a
+    /// node that joins another on the same machine, which has the host's name.
+    public void nameAfterDirectory(Environment environment) throws CommandException {
+        if (typed.containsKey("data-dir") && !environment.exists(text("data-dir") + "/node.json")) {
+            String host = new String(environment.file(HOSTNAME), StandardCharsets.UTF_8).strip();
+            otherwise("hostname", host + "-" + text("data-dir").replaceAll("/+$|.*/(?=[^/])", "")
+                    .replaceAll("[^\\w.-]", "-"));
         }
     }
 

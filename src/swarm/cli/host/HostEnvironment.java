@@ -167,7 +167,7 @@ public final class HostEnvironment implements Environment {
                     + "`journalctl -u swarm`.";
         }
         return ". Is it running? Start it with '%1$s init' or '%1$s daemon'."
-                .formatted(hints().nodeProgram())
+                .formatted(hints().nodeProgram() + hints().daemon())
                 + (global.isBesideHostNode() ? " For this host's own node, use sudo." : "")
                 + (env("DOCKER_HOST").startsWith("tcp://")
                 ? " For a daemon at DOCKER_HOST, set SWARM_HOST=$DOCKER_HOST." : "");
@@ -443,7 +443,8 @@ public final class HostEnvironment implements Environment {
         Invocation invocation = Invocation.ofThisProcess();
         Hints hints = root() ? invocation.forRoot(System.getenv())
                 : invocation.forUser(global.fellBack());
-        return hints.withOnManager(System.getProperty("swarm.program.manager", hints.program()));
+        return hints.withOnManager(System.getProperty("swarm.program.manager", hints.program()))
+                .withDaemon(global.typedDaemon());
     }
 
     @Override

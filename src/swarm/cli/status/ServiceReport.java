@@ -22,8 +22,10 @@ import swarm.core.replies.ServiceSummary.Waiting;
 import swarm.core.replies.TaskError;
 
 /// Words the problems of one service. Its missing replicas are reported once, with their waits, or
-/// else with the latest failure. `hostnames` gives the nodes' names by id.
-record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, Instant now) {
+/// else with the latest failure. `hostnames` gives the nodes' names by id. `spell` adapts the
+/// commands in our own causes. A task's error is not given to it, since it may quote a program.
+record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames,
+        UnaryOperator<String> spell, Instant now) {
     /// How long a failed task counts after it was replaced.
     private static final Duration RECENT = Duration.ofMinutes(5);
     private static final String PAST =
@@ -38,6 +40,7 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
         List<Problem> dataWaits = new ArrayList<>(byNode(Kind.DATA_IN_USE, ": "));
         dataWaits.addAll(byNode(Kind.DATA_AWAITED, ": "));
         problems.addAll(dataWaits);
+        problems.replaceAll(problem -> problem.withCause(spell.apply(problem.cause())));
         ofTasks(!dataWaits.isEmpty()).ifPresent(problems::add);
         return problems;
     }
@@ -172,7 +175,7 @@ record ServiceReport(ServiceSummary service, UnaryOperator<String> hostnames, In
                 String place = wait.slot() > 0 ? "." + wait.slot()
                         : " on " + hostnames.apply(wait.nodeId());
                 String more = wait.count() > 1 ? " (and " + (wait.count() - 1) + " more)" : "";
-                causes.add(service.name() + place + more + " " + wait.message());
+                causes.add(service.name() + place + more + " " + spell.apply(wait.message()));
             }
         }
         return causes;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.core.model.NodeId;
@@ -49,14 +50,15 @@ final class StatusProblems {
                 grouped ? likeness(one) : List.of(one), _ -> new ArrayList<>()).add(one));
         List<Problem> problems = new ArrayList<>(alike.values().stream().map(this::join).toList());
         ofTunnels(found.stream().filter(Finding::isBetweenNodes).toList()).ifPresent(problems::add);
+        UnaryOperator<String> spell = state.hints()::spell;
+        problems.replaceAll(problem -> problem.withCause(spell.apply(problem.cause())));
         if (!state.isStale()) {
             state.services().forEach(service -> problems.addAll(
-                    new ServiceReport(service, this::hostname, state.now()).problems()));
+                    new ServiceReport(service, this::hostname, spell, state.now()).problems()));
         }
         problems.sort(Comparator.comparing(Problem::advice).thenComparing(Causes::rank));
-        return problems.stream().map(problem -> problem.withRemedy(
-                state.hints().spell(problem.remedy()))
-                .withCause(state.hints().spell(problem.cause()))).toList();
+        return problems.stream().map(problem -> problem.withRemedy(spell.apply(problem.remedy())))
+                .toList();
     }
 
     private List<Finding> findings() {
