@@ -71,6 +71,37 @@ class CommandLineSlow {
         }
     }
 
+    /// The port is open before the daemon replaces its program to get a locale.
+    @Test
+    void daemonWithoutALocaleStartsWithAJmxPort() throws IOException {
+        String options = "@port=%d @host=127.0.0.1 @authenticate=false @ssl=false"
+                .formatted(Lab.freePort()).replace("@", "-Dcom.sun.management.jmxremote.");
+        try (Lab lab = Lab.ofProcesses()
+                .start(List.of("env", "LC_ALL=C", "JDK_JAVA_OPTIONS=" + options)).init()) {
+            lab.swarm("node", "ls").ok();
+        }
+    }
+
+    @Test
+    void nodesOnOneMachineDifferInTheirNamesAndTheirAdvice() throws IOException {
+        try (Lab lab = Lab.ofProcesses().start().init()) {
+            String output = run(lab, """
+                    export JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1
+                    token=$(swarm join-token -q worker 2>/dev/null)
+                    manager=$(swarm node inspect -f '{{.ManagerStatus.Addr}}' self 2>/dev/null)
+                    unset SWARM_HOST SWARM_DATA_DIR SWARM_HOSTNAME
+                    second="swarm --data-dir n2 -H unix://$PWD/n2.sock"
+                    $second --engine process join --token $token $manager --listen-addr 127.0.0.1:%d
+                    $second daemon --stop
+                    $second node ls
+                    """.formatted(Lab.freePort()));
+            assertTrue(output.contains(" --data-dir n2 --host unix://" + lab.dir()
+                    + "/n2.sock init'"), output);
+            String names = lab.swarm("node", "ls", "--format", "{{.Hostname}}").ok().out();
+            assertTrue(names.contains("-n2\n"), names);
+        }
+    }
+
     /// Stand-ins for docker and its credential helper show what they are given.
     @Test
     void otherProgramsGetTerminalFilesAndInput() throws IOException {

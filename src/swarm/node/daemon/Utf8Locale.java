@@ -3,9 +3,11 @@ package swarm.node.daemon;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
@@ -20,9 +22,12 @@ import swarm.runtime.CLibrary;
 /// installed. The daemon replaces its own program, so it keeps its process id for a supervisor.
 ///
 /// Leaves to others: a process that was given characters outside ASCII (`Relaunch`).
-/// Source: execve(2), proc_pid_cmdline(5).
+/// Source: execve(2), fcntl(2), proc_pid_cmdline(5).
 final class Utf8Locale {
     private static final String LOCALE = "C.UTF-8";
+    private static final int STDERR = 2;
+    private static final int F_SETFD = 2;
+    private static final int FD_CLOEXEC = 1;
 
     private Utf8Locale() { }
 
@@ -40,15 +45,30 @@ final class Utf8Locale {
     }
 
     /// `line` has the words of this process, each followed by a zero byte.
-    private static void restart(String line) {
+    private static void restart(String line) throws IOException {
         String java = System.getProperty("java.home") + "/bin/java";
         TreeMap<String, String> variables = new TreeMap<>(System.getenv());
         variables.put("LC_ALL", LOCALE);
         // Other characters are in the encoding of the present locale, and would change.
         if (StandardCharsets.US_ASCII.newEncoder().canEncode(java + line + variables)) {
+            closeSocketsOnExec();
             execute(java, List.of(line.substring(0, line.length() - 1).split("\0", -1)),
                     variables.entrySet().stream()
                     .map(each -> each.getKey() + "=" + each.getValue()).toList());
+        }
+    }
+
+    /// The JVM may already listen for JMX or a debugger, and the next one needs the same port.
+    private static void closeSocketsOnExec() throws IOException {
+        MethodHandle fcntl = CLibrary.function("fcntl",
+                FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
+                Linker.Option.firstVariadicArg(2));
+        for (File open : new File("/proc/self/fd").listFiles()) {
+            int descriptor = Integer.parseInt(open.getName());
+            if (descriptor > STDERR && open.exists()
+                    && Files.readSymbolicLink(open.toPath()).toString().startsWith("socket:")) {
+                CLibrary.call(() -> (int) fcntl.invokeExact(descriptor, F_SETFD, FD_CLOEXEC));
+            }
         }
     }
 
