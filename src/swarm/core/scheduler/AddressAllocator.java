@@ -76,10 +76,7 @@ public final class AddressAllocator {
     private Optional<Subnet> free(List<Subnet> avoided) {
         long size = latestView.cluster().map(Cluster::subnetSize).filter(bits -> bits > 0)
                 .orElse(SUBNET_BITS);
-        List<Subnet> pools = latestView.cluster().stream().flatMap(cluster ->
-                cluster.defaultAddrPool().stream()).flatMap(text -> Subnet.parse(text).stream())
-                .toList();
-        for (Subnet pool : pools.isEmpty() ? List.of(POOL, SPARE_POOL) : pools) {
+        for (Subnet pool : pools()) {
             int bits = (int) Math.max(size, pool.bits());
             long step = new Subnet(0, bits).size();
             long start = latestView.index() % (pool.size() / step) * step;
@@ -91,6 +88,13 @@ public final class AddressAllocator {
             }
         }
         return Optional.empty();
+    }
+
+    private List<Subnet> pools() {
+        List<Subnet> pools = latestView.cluster().stream().flatMap(cluster ->
+                cluster.defaultAddrPool().stream()).flatMap(text -> Subnet.parse(text).stream())
+                .toList();
+        return pools.isEmpty() ? List.of(POOL, SPARE_POOL) : pools;
     }
 
     /// Returns the number of addresses to skip from the first of a subnet; 0 if it is free.
@@ -121,9 +125,11 @@ public final class AddressAllocator {
                 .flatMap(text -> Subnet.parse(text).stream()).toList();
     }
 
-    /// A tunnel number that no network uses.
+    /// A tunnel number that no network uses. It is part of the bridge's name, so swarms that share
+    /// an engine need different ones. The search therefore begins at an offset from their pool.
     public long vxlanId() {
-        return VXLAN_ID_MIN + firstFree(latestView.index() % (VXLAN_ID_MAX - VXLAN_ID_MIN),
+        long start = latestView.index() + pools().getFirst().first() % POOL.size();
+        return VXLAN_ID_MIN + firstFree(start % (VXLAN_ID_MAX - VXLAN_ID_MIN),
                 VXLAN_ID_MAX - VXLAN_ID_MIN + 1,
                 number -> allocations.toUnusedVxlanId(VXLAN_ID_MIN + number)).orElseThrow();
     }
