@@ -29,6 +29,7 @@ final class StoredTypes {
             Map.entry("attached", "swarm.core.model.TaskNetwork"),
             Map.entry("raft-hello", "swarm.io.transport.RaftLinks$RaftHello"),
             Map.entry("greeting", "swarm.core.protocol.Greeting"),
+            Map.entry("survey", "swarm.io.engine.docker.FileSurvey"),
             Map.entry("file-node", "swarm.node.membership.NodeState"),
             Map.entry("file-origin", "swarm.node.membership.Origin"),
             Map.entry("file-epoch", "swarm.core.roles.SavedEpoch"),

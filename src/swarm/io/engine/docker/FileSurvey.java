@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import swarm.json.Since;
 
 /// What the source of a move tells its target about a volume or a path.
 ///
@@ -13,6 +14,7 @@ import java.util.Map;
 /// - `stamp`: differs after each change of them.
 /// - `idMap`: that of the source's engine, see [EngineFiles#idMap].
 /// - `parents`: the directories above them, the nearest first; none without direct access.
+@Since(14)
 public record FileSurvey(long bytes, long size, long stamp, String idMap, List<Owner> parents) {
     /// The survey of something that does not exist.
     static final FileSurvey NONE = of(0, 0, 0);

@@ -19,7 +19,6 @@ import swarm.runtime.IoConsumer;
 ///
 /// Invariant: END is sent only if all was read. The target asks whether it has changed meanwhile.
 public final class VolumeSender {
-    /// The leader pauses for a millisecond after a frame, so this allows 1 GB/s.
     private static final int PART_BYTES = 1_000_000;
     /// The zeros that end a tar file.
     private static final byte[] TRAILER = new byte[2 * TarHeader.BLOCK_BYTES];
