@@ -200,6 +200,8 @@ public final class SimAgent {
                 probe(probe.peers(), up -> new AgentInput.Probed(up, List.of()));
             case AgentOutput.Traffic(RouteOutput.ProbeHosts probe) ->
                 probe(probe.peers(), AgentInput.HostsProbed::new);
+            case AgentOutput.Traffic(RouteOutput.CountHosts count) ->
+                probe(count.peers(), up -> new AgentInput.HostsCounted(up.size()));
             case AgentOutput.Traffic(RouteOutput.AwaitNetworks(long number)) -> {
                 Runnable connect = host.engine.connectBridges();
                 host.later(host.random.nextLong(APPLY_US), () -> {

@@ -55,6 +55,7 @@ final class SharesTest {
         assertAfterDrainOf("b", "c");
         assertEquals(List.of(), site.problems());
         site.type("node update --availability active b");
+        site.leader.openTunnels();
         site.leader.setStatus(site.swarm.id("c"), Node.State.DOWN);
         site.pass(35);
         assertTrue(site.hosts("app").contains("b"));

@@ -186,7 +186,7 @@ class WaitsTest {
         leader.setStatus(swarm.id("a"), Node.State.DOWN);
         leader.runAgents();
         String cause = "waiting for data on a (volume v): the node is down, and its task may still "
-                + "write; this one starts after 30s, or if the node is drained or removed";
+                + "write; this one starts only if the node is drained or removed";
         assertShows("service ps --no-trunc web", cause);
         assertShows("status --format json", cause, "data_in_use");
     }

@@ -47,6 +47,9 @@ public sealed interface AgentInput {
     /// The answer to `RouteOutput.ProbeHosts`: the nodes whose hosts are up.
     record HostsProbed(List<NodeId> up) implements AgentInput { }
 
+    /// The number of hosts that have answered `RouteOutput.CountHosts`.
+    record HostsCounted(int answered) implements AgentInput { }
+
     /// The host's addresses and MTU as they are now.
     record DataPathRead(DataPath path) implements AgentInput { }
 

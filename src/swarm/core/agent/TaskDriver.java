@@ -3,10 +3,13 @@ package swarm.core.agent;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.Fence;
 import swarm.core.model.LoggedTask;
 import swarm.core.model.Problem;
 import swarm.core.model.Storage;
@@ -27,6 +30,8 @@ final class TaskDriver {
     private final Writers writers = new Writers();
     private final FailedPulls failedPulls = new FailedPulls();
     private final SavedLines saves;
+    /// The leader's last orders, or the saved ones.
+    private final TreeMap<TaskId, Fence> fences = new TreeMap<>();
 
     private final PendingCalls calls;
     private final EngineMonitor engine;
@@ -59,6 +64,21 @@ final class TaskDriver {
         machines.add(new TaskMachine(self, saved, true, now));
         files.use.put(saved.task());
         saves.onChanged(saved.task().id());
+        saved.fence().ifPresent(fence -> fences.put(fence.task(), fence));
+        routes.tables().setHasFences(!fences.isEmpty());
+    }
+
+    void setFences(List<Fence> all, long now) {
+        TreeSet<TaskId> concerned = new TreeSet<>(fences.keySet());
+        fences.clear();
+        all.forEach(fence -> fences.put(fence.task(), fence));
+        concerned.addAll(fences.keySet());
+        concerned.forEach(id -> machines.wake(id).ifPresent(_ -> saves.plan(id, false, now)));
+        routes.tables().setHasFences(!fences.isEmpty());
+    }
+
+    void wakeFenced() {
+        fences.keySet().forEach(machines::wake);
     }
 
     /// Creates the task's machine if there is none, and updates it. If the task was begun earlier,
@@ -134,6 +154,7 @@ final class TaskDriver {
         machine.planStop(routes.stillRouted(machine.id()), now);
         routes.observe(machine.task(), machine.status(), machine.container());
         machine.onHost(self, engine.boot(), routes.isApplied(machine.id()));
+        machine.onFence(Optional.ofNullable(fences.get(machine.id())), routes.tables().cutOffMs());
         machine.advance(now, wallClock, alone, engine.platform(), files);
         writers.observe(machine);
         hung.observe(machine);

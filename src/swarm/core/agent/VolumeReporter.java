@@ -35,6 +35,8 @@ final class VolumeReporter {
     private boolean changed = true;
     /// The earliest time of the next list, in monotonic ms; NEVER while one is in progress.
     private long notBefore = Long.MIN_VALUE;
+    /// When to delete the volumes that a container still had; NEVER if there are none.
+    private long retryAt = NEVER;
     /// Why the last list could not be reported; empty if it could.
     private String problem = "";
     /// The leader's last order about the notes.
@@ -87,6 +89,7 @@ final class VolumeReporter {
             return Optional.empty();
         }
         changed = false;
+        retryAt = NEVER;
         notBefore = NEVER;
         return Optional.of(new EngineCall.ListVolumes(order.wanted(), order.obsolete()));
     }
@@ -104,6 +107,9 @@ final class VolumeReporter {
             case EngineAnswer.Volumes(var listed) when listed.size() > VOLUMES_MAX ->
                 problem = "its engine has more than " + VOLUMES_MAX + " named volumes";
             case EngineAnswer.Volumes(var listed) -> {
+                if (order.obsolete().stream().anyMatch(listed::containsKey)) {
+                    retryAt = now + RETRY_MS;
+                }
                 unsent |= !volumes.equals(Optional.of(listed));
                 volumes = Optional.of(listed);
             }
@@ -133,6 +139,6 @@ final class VolumeReporter {
     }
 
     long deadline() {
-        return changed ? notBefore : NEVER;
+        return changed ? notBefore : retryAt;
     }
 }

@@ -22,6 +22,8 @@ import swarm.core.model.UpdateStatus;
 import swarm.core.model.Version;
 import swarm.core.orchestrator.PortAllocator;
 import swarm.core.orchestrator.Rollback;
+import swarm.core.slots.NewTask;
+import swarm.core.slots.SoleWriter;
 import swarm.core.store.Change;
 import swarm.core.store.Moment;
 import swarm.core.store.View;
@@ -126,18 +128,29 @@ final class ServiceWrites {
             next = withPorts(next.nextJobIteration(moment.wallClock()), latestView);
             Json.Obj answer = ServiceNetworks.warned(Json.obj().with("Warnings", Json.NULL),
                     latestView, spec);
+            answer = warnedOfOrder(answer, next, latestView);
             return new WriteResult.Propose(List.of(new Change.Update(next)),
                     ApiResponse.json(200, back ? warnedOfRollback(answer, old) : answer));
         });
     }
 
     private static Json.Obj warnedOfRollback(Json.Obj answer, Service service) {
-        if (!service.rollbackChangesNothing()) {
-            return answer;
-        }
+        return !service.rollbackChangesNothing() ? answer : warned(answer,
+                "the rollback changes nothing, because the last update of " + service.spec().name()
+                        + " changed nothing; deploy the version that you want");
+    }
+
+    private static Json.Obj warnedOfOrder(Json.Obj answer, Service service, View view) {
+        boolean stopsFirst = service.startsFirst() && view.tasksOf(service.id()).stream()
+                .filter(task -> task.serves() && NewTask.isOutdated(task, service, view))
+                .anyMatch(new SoleWriter(service, view)::isNeededBy);
+        return !stopsFirst ? answer : warned(answer, "the old task of " + service.spec().name()
+                + " stops first, because its image keeps its data in the mounted VOLUME");
+    }
+
+    private static Json.Obj warned(Json.Obj answer, String warning) {
         List<Json> warnings = new ArrayList<>(answer.arr("Warnings"));
-        warnings.add(new Json.Str("the rollback changes nothing, because the last update of "
-                + service.spec().name() + " changed nothing; deploy the version that you want"));
+        warnings.add(new Json.Str(warning));
         return answer.with("Warnings", new Json.Arr(warnings));
     }
 

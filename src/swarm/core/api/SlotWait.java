@@ -119,7 +119,8 @@ public record SlotWait(SlotState slot, Task task, Wait reason) {
 
     /// Returns the problem of a candidate that waits because a lost task may write to its data.
     Optional<Problem> dataInUse() {
-        if (reason != Wait.FOR_LOST_NODE || !slot.storage(task).hasData()) {
+        boolean isReplicatedJob = slot.service().isJob() && !slot.service().isGlobal();
+        if (reason != Wait.FOR_LOST_NODE || !slot.storage(task).hasData() && !isReplicatedJob) {
             return Optional.empty();
         }
         SlotFacts facts = SlotFacts.untimed(slot);
@@ -148,9 +149,12 @@ public record SlotWait(SlotState slot, Task task, Wait reason) {
 
     private Problem dataInUse(Task writer, Node node, String until) {
         String host = node.description().hostname();
-        String data = SlotRecord.describe(host, SlotRecord.sources(writer, node));
-        return Problem.Kind.DATA_IN_USE.about(slot.view().nameOrId(node), "waiting for data on "
-                + data + ": the node " + (node.down() ? "is down" : "has lost its engine")
-                + ", and its task may still write; this one starts " + until).withSubject(host);
+        boolean hasData = slot.storage(task).hasData();
+        String awaited = !hasData ? host
+                : "data on " + SlotRecord.describe(host, SlotRecord.sources(writer, node));
+        return Problem.Kind.DATA_IN_USE.about(slot.view().nameOrId(node), "waiting for " + awaited
+                + ": the node " + (node.down() ? "is down" : "has lost its engine")
+                + ", and its task may still " + (hasData ? "write" : "finish")
+                + "; this one starts " + until).withSubject(host);
     }
 }

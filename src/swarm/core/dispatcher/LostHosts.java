@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import swarm.core.model.DataPath;
 import swarm.core.model.HostProbe;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -67,20 +66,14 @@ final class LostHosts {
     }
 
     private static boolean needsProbes(Node node, View view) {
-        return node.down() && !node.left() && !node.drained() && hasOwnTunnel(node)
+        return node.down() && !node.left() && !node.drained() && node.hasOwnTunnel()
                 && view.tasksOn(node.id()).stream()
                         .anyMatch(task -> LostWriters.mayWrite(task, view));
     }
 
-    /// The packets of a node behind a NAT pass its daemon.
-    private static boolean hasOwnTunnel(Node node) {
-        return node.number() > 0 && !node.relayed()
-                && node.description().dataPath().filter(DataPath::tunnel).isPresent();
-    }
-
     /// Takes a node that a new leader has found, or that has changed.
     void onNode(Node node) {
-        if (!node.down() || !hasOwnTunnel(node)) {
+        if (!node.down() || !node.hasOwnTunnel()) {
             hosts.remove(node.id());
         } else if (!hosts.containsKey(node.id())) {
             hosts.put(node.id(), new Host());
@@ -138,7 +131,7 @@ final class LostHosts {
         }
         List<NodeId> asked = List.copyOf(hosts.keySet());
         sessions.keySet().stream().flatMap(id -> view.node(id).stream())
-                .filter(LostHosts::hasOwnTunnel)
+                .filter(Node::hasOwnTunnel)
                 .sorted(Comparator.comparing(node -> node.manager().isEmpty())).limit(PROBERS_MAX)
                 .map(node -> sessions.get(node.id()))
                 .forEach(session -> requests.add(new Dispatcher.Outgoing(session.agent(),

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import swarm.core.model.Cluster;
 import swarm.core.model.Dependency;
+import swarm.core.model.Fence;
 import swarm.core.model.FileReference;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -19,6 +20,7 @@ import swarm.core.protocol.AgentMessage;
 import swarm.core.protocol.DependencyUse;
 import swarm.core.routes.RoutePublisher;
 import swarm.core.routes.SessionRoutes;
+import swarm.core.slots.Fences;
 import swarm.core.slots.Shares;
 import swarm.core.store.View;
 import swarm.core.volumes.NodeNotes;
@@ -52,6 +54,11 @@ final class NodeSession {
     /// The notes that were last sent, and whether they may have changed since.
     private AgentMessage.KeepNotes notes = AgentMessage.KeepNotes.NONE;
     private boolean notesDue = true;
+    /// The same for the fences. Empty if it is unknown which the agent has.
+    private Optional<List<Fence>> fences = Optional.of(List.of());
+    private boolean fencesDue = true;
+    /// Whether any fence was sent in this session.
+    private boolean hadFences;
 
     /// Whether the node was lost repeatedly and must stay connected for longer. Until then it keeps
     /// its tasks but gets no new ones.
@@ -157,6 +164,8 @@ final class NodeSession {
             membershipDue = true;
             notes = AgentMessage.KeepNotes.NONE;
             notesDue = true;
+            fences = fences.filter(_ -> !hadFences);
+            fencesDue = true;
             trust = Optional.empty();
         } else if (number > acknowledged) {
             acknowledged = number;
@@ -213,6 +222,20 @@ final class NodeSession {
         return Optional.of(notes).filter(_ -> !notes.equals(before));
     }
 
+    void fencesChanged() {
+        fencesDue = true;
+    }
+
+    private Optional<AgentMessage.SetFences> takeFences(View committed) {
+        Optional<List<Fence>> before = fences;
+        if (fencesDue) {
+            fences = Optional.of(new Fences(committed).on(node));
+            fencesDue = false;
+            hadFences |= !fences.get().isEmpty();
+        }
+        return fences.filter(_ -> !fences.equals(before)).map(AgentMessage.SetFences::new);
+    }
+
     /// Every session begins by catching up. That is not stored for a node that has stayed up, so a
     /// new leader or a restart of the daemon withdraws no task.
     private Node.Description descriptionFor(Node stored, Predicate<String> neededShares) {
@@ -249,6 +272,7 @@ final class NodeSession {
         }
         trust = due;
         takeNotes(committed).ifPresent(told::add);
+        takeFences(committed).ifPresent(told::add);
         if (proposed.isPresent() && stored(proposed.get(), committed)) {
             told.add(new AgentMessage.TaskStatusAck(id, proposed.get().number()));
             proposed = Optional.empty();

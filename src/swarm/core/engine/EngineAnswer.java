@@ -3,6 +3,7 @@ package swarm.core.engine;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import swarm.core.model.ImageVolume;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
@@ -32,10 +33,9 @@ public sealed interface EngineAnswer {
     /// One container.
     record Inspected(Container container) implements EngineAnswer { }
 
-    /// The id of the new container, and the engine's warnings about it. `imageVolumes` are the
-    /// paths of its image's VOLUME instructions; they are looked up only if it has mounts.
-    /// `problems` are the warnings of this daemon, not of the engine.
-    record Created(String containerId, List<String> warnings, List<String> imageVolumes,
+    /// The id of the new container, and the engine's warnings about it. `problems` are the
+    /// warnings of this daemon, not of the engine.
+    record Created(String containerId, List<String> warnings, List<ImageVolume> imageVolumes,
             List<Problem> problems) implements EngineAnswer {
         public Created(String containerId) {
             this(containerId, List.of(), List.of(), List.of());

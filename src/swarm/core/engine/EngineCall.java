@@ -4,13 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import swarm.core.model.ContainerSpec;
+import swarm.core.model.FetchOrder;
 import swarm.core.model.HostSettings;
+import swarm.core.model.Lineage;
 import swarm.core.model.Network;
 import swarm.core.model.PortConfig;
 import swarm.core.model.ResourceRequirements;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskSpec;
-import swarm.core.model.FetchOrder;
 
 /// The calls to an engine. Containers are named after their task, so if the result of a call is
 /// lost, inspecting the name shows whether it succeeded.
@@ -89,17 +90,26 @@ public sealed interface EngineCall {
     /// Everything needed to create a container: the task's spec with expanded templates, the
     /// labels, the ports to bind on the host (those of mode ingress only at `address`), the node's
     /// own network by its name in the engine, those of the swarm, the secrets and configs, and
-    /// what the container gets of the host.
+    /// what the container gets of the host. With `kept`, it gets the volumes of its lineage.
     record ContainerRequest(String name, ContainerSpec spec, SortedMap<String, String> labels,
             Optional<ResourceRequirements> resources, Optional<TaskSpec.LogDriver> logDriver,
             List<PortConfig> hostPorts, String address, String network, List<Endpoint> networks,
-            List<ContainerFile> files, HostSettings host) {
+            List<ContainerFile> files, HostSettings host, Optional<Lineage.Names> kept) {
         /// The network of a container that asks for none.
         public static final String DEFAULT_NETWORK = "default";
 
+        /// A request for a container whose volumes end with it.
+        public ContainerRequest(String name, ContainerSpec spec, SortedMap<String, String> labels,
+                Optional<ResourceRequirements> resources, Optional<TaskSpec.LogDriver> logDriver,
+                List<PortConfig> hostPorts, String address, String network, List<Endpoint> networks,
+                List<ContainerFile> files, HostSettings host) {
+            this(name, spec, labels, resources, logDriver, hostPorts, address, network, networks,
+                    files, host, Optional.empty());
+        }
+
         public ContainerRequest withHostPorts(List<PortConfig> ports) {
             return new ContainerRequest(name, spec, labels, resources, logDriver, ports, address,
-                    network, networks, files, host);
+                    network, networks, files, host, kept);
         }
     }
 

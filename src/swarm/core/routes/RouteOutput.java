@@ -30,6 +30,9 @@ public sealed interface RouteOutput {
     /// Find out which of the peers' hosts are up, and answer with `AgentInput.HostsProbed`.
     record ProbeHosts(Peer self, List<Peer> peers) implements RouteOutput { }
 
+    /// The same, whatever runs on these hosts. Answer with `AgentInput.HostsCounted`.
+    record CountHosts(Peer self, List<Peer> peers) implements RouteOutput { }
+
     /// Apply the tables to the bridges that exist now, and answer with
     /// `AgentInput.NetworksApplied`, also if that has failed.
     record AwaitNetworks(long number) implements RouteOutput { }

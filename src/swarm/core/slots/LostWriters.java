@@ -1,5 +1,6 @@
 package swarm.core.slots;
 
+import java.util.stream.Stream;
 import swarm.core.model.HostProbe;
 import swarm.core.model.Node;
 import swarm.core.model.SlotRecord;
@@ -39,10 +40,14 @@ public final class LostWriters {
         if (host == HostProbe.SILENT || lost.drained()) {
             return HostProbe.SILENT;
         }
+        return on(lost, slot, next).findAny().isPresent() ? host : HostProbe.SILENT;
+    }
+
+    /// Returns the tasks on a lost node that may write to the data of the slot's `next` task.
+    static Stream<Task> on(Node lost, SlotState slot, Task next) {
         Predecessors predecessors = new Predecessors(slot, next);
-        boolean writes = predecessors.all().stream().anyMatch(old ->
+        return predecessors.all().stream().filter(old ->
                 old.isOn(lost) && predecessors.hasSameData(old) && mayWrite(old, slot.view()));
-        return writes ? host : HostProbe.SILENT;
     }
 
     /// A candidate that was dropped before its start is removed too, and so the state decides.

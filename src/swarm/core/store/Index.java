@@ -36,6 +36,7 @@ enum Index {
     /// Objects by kind and stack.
     STACK(Index::stack),
     MANAGERS(of(Node.class, node -> when(node.manager().isPresent(), ""))),
+    DOWN_NODES(of(Node.class, node -> when(node.down(), ""))),
     TASKS_BY_SERVICE(of(Task.class, task -> List.of(Key.of(task.serviceId().text())))),
     TASKS_BY_SLOT(of(Task.class, task -> List.of(slot(Slot.of(task))))),
     /// Tasks that can have data, by the key of their slot's record.

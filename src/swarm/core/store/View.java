@@ -98,6 +98,10 @@ public final class View {
         return nodeTable().find(Index.MANAGERS, Key.of(""));
     }
 
+    public List<Node> downNodes() {
+        return nodeTable().find(Index.DOWN_NODES, Key.of(""));
+    }
+
     /// Returns the node of a task; empty if it has none, or if the node was removed.
     public Optional<Node> nodeOf(Task task) {
         return task.nodeId().flatMap(this::node);
@@ -312,10 +316,15 @@ public final class View {
     }
 
     private Stream<NodeId> idsWithVolume(String name) {
-        Key prefix = Key.of(Index.volumePrefix(name));
+        return idsWithVolumes(Index.volumePrefix(name));
+    }
+
+    /// Returns the ids of such nodes for all volumes whose names begin with a text.
+    public Stream<NodeId> idsWithVolumes(String beginning) {
+        Key prefix = Key.of(beginning);
         TreeSet<String> ids = new TreeSet<>();
         tables.of(Index.VOLUME_USERS).byKey().forEachKey(prefix, prefix.endOfPrefix(),
-                key -> ids.add(key.text().substring(prefix.text().length())));
+                key -> ids.add(key.text().substring(key.text().lastIndexOf(' ') + 1)));
         return ids.stream().map(NodeId::new);
     }
 

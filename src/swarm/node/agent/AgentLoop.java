@@ -303,6 +303,8 @@ public final class AgentLoop implements AutoCloseable {
                 Thread.ofVirtual().name("probe").start(() -> perform(probe));
             case RouteOutput.ProbeHosts probe ->
                 Thread.ofVirtual().name("probe-hosts").start(() -> perform(probe));
+            case RouteOutput.CountHosts count ->
+                Thread.ofVirtual().name("count-hosts").start(() -> perform(count));
             case RouteOutput.AwaitNetworks await ->
                 Thread.ofVirtual().name("await-networks").start(() -> perform(await));
         }
@@ -316,6 +318,11 @@ public final class AgentLoop implements AutoCloseable {
     private void perform(RouteOutput.ProbeHosts probe) {
         mailbox.put(new AgentInput.HostsProbed(
                 node.traffic().overlay.hostsUp(probe.self(), probe.peers())));
+    }
+
+    private void perform(RouteOutput.CountHosts count) {
+        mailbox.put(new AgentInput.HostsCounted(
+                node.traffic().overlay.countHosts(count.self(), count.peers())));
     }
 
     private void perform(RouteOutput.AwaitNetworks await) {

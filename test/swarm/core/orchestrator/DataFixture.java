@@ -12,6 +12,7 @@ import swarm.core.model.NodeId;
 import swarm.core.model.Service;
 import swarm.core.model.ServiceId;
 import swarm.core.model.ServiceSpec;
+import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.UpdateStatus;
@@ -20,6 +21,7 @@ import swarm.core.store.Change;
 
 /// A leader with a service `db` whose one task has a volume on `home`. The node `spare` joins
 /// afterwards and wins every tie, so a task that is placed without regard to its data goes there.
+/// With shared data there is a third host, which takes no task, so that most hosts stay up.
 final class DataFixture {
     static final ServiceId DB = new ServiceId("db");
     static final String START_FIRST = "'UpdateConfig':{'Order':'start-first'}";
@@ -47,6 +49,10 @@ final class DataFixture {
         leader.runAgents();
         first = leader.desired(DB).getFirst();
         spare = leader.node("n1");
+        if (Storage.of(first, leader.view.service(DB).orElseThrow()) == Storage.SHARED) {
+            leader.setStatus(leader.node("witness"), Node.Availability.PAUSE);
+            leader.openTunnels();
+        }
     }
 
     static ServiceSpec spec(long replicas, String image, String template, String more) {

@@ -127,14 +127,15 @@ final class JobLoopTest {
                 task -> task.jobIteration().equals(Optional.of(new Version(1)))));
     }
 
-    @Test void taskOfALostNodeRunsOnAnotherAfterHalfAMinute() {
+    @Test void taskOfALostNodeRunsOnAnotherOnlyAfterADrain() {
         job("'ReplicatedJob':{}", "");
         Task first = running().getFirst();
         leader.setStatus(n1, Node.State.DOWN);
-        leader.pass(29_990);
+        leader.pass(3_600_000);
         leader.runAgents();
         assertEquals(List.of(first), running());
-        leader.pass(10);
+        leader.setStatus(n1, Node.Availability.DRAIN);
+        leader.pass(30_000);
         leader.runAgents();
         leader.setStatus(n1, Node.State.READY);
         leader.runAgents();
@@ -250,6 +251,7 @@ final class JobLoopTest {
         job("'ReplicatedJob':{'MaxConcurrent':1,'TotalCompletions':2}", "");
         Task lost = running().getFirst();
         leader.setStatus(lost.nodeId().orElseThrow(), Node.State.DOWN);
+        leader.setStatus(lost.nodeId().orElseThrow(), Node.Availability.DRAIN);
         leader.pass(60_000);
         leader.runAgents();
         assertEquals(2, running().size());

@@ -18,6 +18,7 @@ import run.Fuzz;
 import sim.TestObjects;
 import swarm.core.model.Backend;
 import swarm.core.model.ContainerSpec;
+import swarm.core.model.Fence;
 import swarm.core.model.LogOptions;
 import swarm.core.model.NetworkEndpoint;
 import swarm.core.model.Node;
@@ -103,6 +104,7 @@ class AgentMessageTest {
                 new AgentMessage.ConfirmRoutes("s", 4),
                 new AgentMessage.ProbeHosts("s", List.of(new NodeId("n2"))),
                 new AgentMessage.KeepNotes(List.of("new"), List.of("old")),
+                new AgentMessage.SetFences(List.of(new Fence(new TaskId("t1"), 8_000))),
                 new AgentMessage.StillRouted("s", List.of(new TaskId("t1"))),
                 new AgentMessage.ServeContainer("stream", "10.0.0.2:2377", "node1"),
                 new AgentMessage.SendVolume("stream", "10.0.0.2:2377", "rows", Optional.empty()),

@@ -13,8 +13,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import swarm.core.model.Cluster;
 import swarm.core.model.ClusterSpec;
+import swarm.core.model.DataPath;
 import swarm.core.model.Epoch;
 import swarm.core.model.FetchOrder;
+import swarm.core.model.ImageVolume;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Placement;
@@ -55,6 +57,8 @@ public final class LeaderFixture {
     public View view = View.empty();
     /// Whether all hosts have the same files in their paths.
     public boolean hasSameFiles;
+    /// What the agents report about the image of each task.
+    public List<ImageVolume> imageVolumes = List.of();
     /// Log index of the last command.
     private long index = 9;
     /// The virtual clock, in ms.
@@ -185,6 +189,18 @@ public final class LeaderFixture {
         return id;
     }
 
+    /// Gives each host a tunnel of its own, so that it can tell when it is cut off.
+    public void openTunnels() {
+        long number = 0;
+        for (Node node : view.nodes()) {
+            Node.Description own = node.description();
+            DataPath path = new DataPath("10.0.0.1", false, List.of("10.0.0.1"), 1_500, true);
+            write(new Change.Update(node.withNumber(++number).withDescription(
+                    new Node.Description(own.hostname(), own.platform(), own.resources(),
+                            own.engine(), own.tlsInfo(), List.of(), false, Optional.of(path)))));
+        }
+    }
+
     /// Changes the node's state.
     public void setStatus(NodeId id, Node.State state) {
         Node node = view.node(id).orElseThrow();
@@ -286,7 +302,8 @@ public final class LeaderFixture {
         TaskStatus status = state != TaskState.RUNNING ? current.status()
                 : current.status().withContainer(new TaskStatus.ContainerStatus("c", 1, 0));
         status = status.withState(wallClock(), state, "").withAppliedAt(wallClock());
-        write(new Change.Update(current.withStatus(status)));
+        write(new Change.Update(current.withStatus(
+                state.terminal() ? status : status.withImageVolumes(imageVolumes))));
     }
 
     /// Lets the agents of all reachable nodes bring their tasks to the desired state.

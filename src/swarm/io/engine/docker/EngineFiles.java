@@ -57,6 +57,11 @@ final class EngineFiles {
         return VolumeHolder.of(api, mount, owner);
     }
 
+    VolumeHolder hold(String image, List<Mount> mounts) throws IOException {
+        sweep();
+        return VolumeHolder.of(api, image, mounts, owner);
+    }
+
     /// Returns the directory or file that this daemon can copy with [HostTar]; empty if it cannot.
     /// A volume with options has its files elsewhere.
     Optional<Path> direct(String name) throws IOException {

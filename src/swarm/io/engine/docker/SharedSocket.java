@@ -39,7 +39,11 @@ public final class SharedSocket {
     record Places(List<String> mounted, List<String> inDirectories) { }
 
     /// All mounts of a container, and its further groups.
-    record Access(List<Mount> mounts, List<String> groups) { }
+    record Access(List<Mount> mounts, List<String> groups) {
+        Access with(List<Mount> further) {
+            return new Access(Stream.concat(mounts.stream(), further.stream()).toList(), groups);
+        }
+    }
 
     private final Path socket;
     /// The path of the engine's socket.

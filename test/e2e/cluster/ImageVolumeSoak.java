@@ -1,0 +1,76 @@
+package e2e.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import e2e.CommandResult;
+import e2e.Lab;
+import e2e.TestCluster;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The files in the VOLUME `/pg/data` of an image, on a real engine.
+class ImageVolumeSoak {
+    private static TestCluster cluster;
+
+    @BeforeAll static void start() throws IOException {
+        cluster = TestCluster.onEngines(1, 0);
+        cluster.unhurried();
+        for (String version : List.of("1", "2")) {
+            image("data:" + version, "true", "/");
+            image("code:" + version, "touch /pg/data/code", "/");
+            image("app:" + version, "true", "/pg/data");
+        }
+    }
+
+    @AfterAll static void stop() throws IOException {
+        cluster.close();
+    }
+
+    private static CommandResult docker(String... words) throws IOException {
+        return cluster.engine(0).docker(words).ok();
+    }
+
+    private static void image(String name, String script, String workdir) throws IOException {
+        docker("run", "--name=built", "--network=none", "busybox:lab", "sh", "-c",
+                "mkdir -p /pg/data; echo " + name + " >/version; " + script);
+        docker("commit", "-c", "VOLUME /pg/data", "-c", "WORKDIR " + workdir, "built", name);
+        docker("rm", "built");
+    }
+
+    private static void swarm(String line) throws IOException {
+        cluster.node(0).swarm(line.split(" +")).ok();
+    }
+
+    private static String rows(String script) throws IOException {
+        return docker("exec", cluster.engine(0).container("db"), "sh", "-c",
+                script + "; cat /pg/data/rows 2>/dev/null || echo none").text();
+    }
+
+    @ParameterizedTest @CsvSource(textBlock = """
+            data, '',                                  one,  one
+            data, '--mount=src=high,dst=/pg',          one,  one
+            app,  '',                                  one,  none
+            code, '',                                  none, none
+            data, --label=swarm.data=none,             none, none
+            data, --update-order=start-first,          none, none
+            """)
+    void filesPassToTheNextTaskAndEndWithTheService(String image, String flags, String afterForce,
+            String afterNewImage) throws IOException {
+        swarm("service create -q --no-resolve-image --update-monitor 1ms --stop-signal KILL "
+                + "--name db " + flags + " " + image + ":1 sleep 1d");
+        rows("echo one >/pg/data/rows");
+        swarm("service update -q --force db");
+        assertEquals(afterForce, rows("true"));
+        swarm("service update -q --no-resolve-image --image " + image + ":2 db");
+        assertEquals(afterNewImage, rows("true"));
+        swarm("service rm db");
+        Lab.await("only the named volume is left", () -> docker("ps", "-aq").text().isEmpty()
+                && docker("volume", "ls", "-q").text().matches("(high)?"));
+        assertTrue(cluster.node(0).swarm("status", "--check").status() == 0);
+    }
+}
