@@ -215,10 +215,6 @@ final class SwarmCommands {
         context.update("/swarm", "", forwarding.isEmpty() ? ""
                 : "portForwarding=" + forwarding + "&", spec -> settings(spec, args));
         context.print("Swarm updated.\n");
-        if (forwarding.equals("proxy")) {
-            context.environment.printError("Warning: rules in DOCKER-USER no longer close a "
-                    + "published port. Close it in INPUT; see swarm-net(7).\n");
-        }
         if (args.isSet("autolock")) {
             printKey(context, false);
         }

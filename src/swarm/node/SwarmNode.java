@@ -165,15 +165,20 @@ public final class SwarmNode implements AutoCloseable {
                 agent.refusal().stream(),
                 self.credentials.wrongDates().map(Problem.Kind.CERTIFICATE::of).stream(),
                 self.credentials.rootExpiry(Time.wall()).map(Problem.Kind.ROOT_EXPIRY::of).stream(),
-                agent.current().stream().flatMap(this::withFailedDials))
+                agent.current().stream().filter(problem -> !problem.is(Problem.Kind.CLOSED_PORTS))
+                        .flatMap(this::withFailedDials))
                 .flatMap(some -> some).toList();
     }
 
-    /// Returns what this host should get before anything fails. It is no part of [#problems].
+    /// Returns what this host should get before anything fails, and the ports that its firewall
+    /// closes. These are no part of [#problems].
     public List<Problem> advice() {
         Optional<Problem> address = manager().filter(part -> isAlone(part.view()))
                 .flatMap(_ -> self.ownAddress.adviceForOnlyNode());
-        return Stream.concat(traffic.overlay.advice().stream(), address.stream()).toList();
+        Stream<Problem> closed =
+                agent.current().stream().filter(problem -> problem.is(Problem.Kind.CLOSED_PORTS));
+        return Stream.of(traffic.overlay.advice().stream(), address.stream(), closed)
+                .flatMap(some -> some).toList();
     }
 
     /// Whether no other node has ever reported. A join that fails may leave an empty record.

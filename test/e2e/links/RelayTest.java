@@ -48,7 +48,8 @@ class RelayTest {
         BY_NUMBER.forEach(node -> peers.put(node, new Peer(node, "", number(node), "127.0.0.1",
                 "127.0.0.1", List.of(), 1_500, true, true, true, 0, false)));
         return new RouteTables(MANAGER, encryptedPort - 1, false, peers, Optional.empty(),
-                List.of(withContainerOn(OWN, WORKER), withContainerOn(FOREIGN, OTHER)));
+                List.of(withContainerOn(OWN, WORKER), withContainerOn(FOREIGN, OTHER)),
+                RouteTables.Unforwarded.NONE);
     }
 
     private static byte[] packet(NodeId sender, Network network) {

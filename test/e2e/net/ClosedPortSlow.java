@@ -2,6 +2,7 @@ package e2e.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import e2e.Lab;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -39,12 +40,31 @@ class ClosedPortSlow extends ClosedPortHosts {
         lab.docker("service rm late").ok();
     }
 
+    @Order(2)
+    @Test void portOfModeHostIsClosedFromItsStartAndShownByTheStatus() throws IOException {
+        net.sh(1, "iptables -I INPUT ! -s 10.77.0.0/25 -p tcp --dport 5080 -j DROP");
+        Process knocks = lab.start(lab.client, "knock 5080 10.77.0.2");
+        create("host", "-p published=5080,target=80,mode=host");
+        awaitPage("host", friend, "10.77.0.2:5080");
+        Lab.await("the status shows it", () -> lab.status().contains("5080/tcp"));
+        cluster.node(1).kill();
+        cluster.start(1);
+        Lab.await("it is no problem", () -> lab.status().contains("5080/tcp")
+                && lab.status().contains("no problems"));
+        assertEquals("", cluster.node(0).swarm("status", "--check").ok().err());
+        assertEquals("[]", TrafficLab.failures(knocks));
+        net.sh(1, "iptables -I INPUT -p tcp --dport 5080 -j ACCEPT");
+        awaitPage("host", lab.client, "10.77.0.2:5080");
+        Lab.await("the status drops it", () -> !lab.status().contains("5080/tcp"));
+        lab.docker("service rm host").ok();
+    }
+
     /// `FirewallRecipesSoak` has more recipes.
     @Order(3)
     @Test void allowListByPortIsNamedWithTheRuleThatWorks() throws IOException {
         new FirewallTrial(lab, friend).isCorrected("""
                 iptables -A DOCKER-USER -s 10.77.0.0/25 -j RETURN
                 iptables -A DOCKER-USER -p tcp --dport 9080 -j RETURN
-                iptables -A DOCKER-USER -i eth0 -j DROP""", "does not open published port 9080");
+                iptables -A DOCKER-USER -i eth0 -j DROP""", "blocks published port 9080");
     }
 }

@@ -57,8 +57,7 @@ class ClosedPortSoak extends ClosedPortHosts {
     }
 
     @Order(3)
-    @Test void portIsClosedOverIpv6TooAndOneOfModeHostIsNamed() throws IOException {
-        FirewallTrial trial = new FirewallTrial(lab, friend);
+    @Test void portIsClosedOverIpv6TooAlsoInModeHost() throws IOException {
         net.sh(0, "ip addr add 2001:db8::1/64 dev eth0 nodad");
         TestNetwork.sh(lab.client, "ip addr add 2001:db8::200/64 dev eth0 nodad").ok();
         awaitPage("public", lab.client, "[2001:db8::1]:9080");
@@ -66,13 +65,10 @@ class ClosedPortSoak extends ClosedPortHosts {
         net.sh(0, "ip6tables -A INPUT -s 2001:db8::200 -p tcp --dport 8080 -j ACCEPT");
         awaitPage("closed", lab.client, "[2001:db8::1]:8080");
         lab.create("host", 0, "-p published=6080,target=80,mode=host --hostname host");
-        net.sh(0, FirewallTrial.GUIDE.replace("8080", "6080"));
         awaitPage("host", lab.client, "[2001:db8::1]:6080");
-        Lab.await("the status names it", () -> trial.command(0).contains("6080"));
-        net.sh(0, trial.command(0));
-        assertEquals("", page(lab.client, "[2001:db8::1]:6080"));
+        net.sh(0, FirewallTrial.GUIDE.replace("8080", "6080"));
+        awaitPage("", lab.client, "[2001:db8::1]:6080");
         awaitPage("public", lab.client, "[2001:db8::1]:9080");
-        Lab.await("the problem ends", () -> trial.command(0).isEmpty());
         lab.docker("service rm host").ok();
     }
 

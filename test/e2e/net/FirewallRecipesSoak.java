@@ -69,7 +69,7 @@ class FirewallRecipesSoak {
                 iptables -A DOCKER-USER -s 10.77.0.0/25 -j RETURN
                 iptables -A DOCKER-USER -p tcp --syn -d 10.0.0.0/8 -j ufw-docker-logging-deny
                 iptables -A DOCKER-USER -p tcp --syn -d 172.16.0.0/12 -j ufw-docker-logging-deny""",
-                "does not open published port 9080/tcp");
+                "published port");
     }
 
     @Test void ruleInInputWorks() throws IOException {
@@ -82,11 +82,16 @@ class FirewallRecipesSoak {
         }
     }
 
-    @Test void ruleThatCannotBeCopiedIsCorrected() throws IOException {
-        trial.isCorrected("""
+    @Test void ruleThatCannotBeCopiedIsNamed() throws IOException {
+        trial.load("""
                 iptables -A DOCKER-USER -m mark --mark 1 -j RETURN
-                iptables -A DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -p tcp --dport 8080 -j DROP""",
-                "does not close published port 8080/tcp");
+                iptables -A DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -p tcp --dport 8080 -j DROP""");
+        String problem = "does not close published port 8080/tcp";
+        Lab.await("the status names it", () -> lab.status().contains(problem));
+        for (int host = 0; host < 2; host++) {
+            lab.cluster.net().sh(host, FirewallTrial.GUIDE);
+        }
+        Lab.await("the problem ends", () -> !lab.status().contains(problem));
     }
 
     @Test void banInInputAtTheAddressOfTheHostWorks() throws IOException {

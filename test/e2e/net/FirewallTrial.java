@@ -17,7 +17,7 @@ record FirewallTrial(TrafficLab lab, List<String> friend) {
     static final String GUIDE = "iptables -I DOCKER-USER -i eth0 ! -s 10.77.0.0/25 -m conntrack "
             + "--ctorigdstport 8080 --ctdir ORIGINAL -j DROP";
     private static final int HOSTS = 2;
-    private static final Pattern COMMAND = Pattern.compile("`(ip6?tables [^`]*)`");
+    private static final Pattern COMMAND = Pattern.compile("Run `(iptables [^`]*)`");
 
     void works(String recipe) throws IOException {
         load(recipe);
@@ -40,7 +40,7 @@ record FirewallTrial(TrafficLab lab, List<String> friend) {
     }
 
     /// Replaces the last recipe, once the port has opened without it.
-    private void load(String recipe) throws IOException {
+    void load(String recipe) throws IOException {
         TestNetwork net = lab.cluster.net();
         for (int host = 0; host < HOSTS; host++) {
             net.sh(host, "set -e; iptables -F DOCKER-USER; iptables -S INPUT "
@@ -66,11 +66,11 @@ record FirewallTrial(TrafficLab lab, List<String> friend) {
         return printed;
     }
 
-    /// Returns the command that the status prints for a host; empty if there is none.
+    /// Returns the correction that the status prints for a host; empty if there is none.
     String command(int host) throws IOException {
         Matcher command = COMMAND.matcher(lab.docker("node inspect -f {{.Status.Message}} "
                 + lab.cluster.id(host)).ok().text());
-        return command.find() && lab.status().contains(command.group()) ? command.group(1) : "";
+        return command.find() && lab.status().contains(command.group(1)) ? command.group(1) : "";
     }
 
     private boolean hasEffect() throws IOException {

@@ -241,7 +241,8 @@ class OverlayKernelSlow extends KernelBridges {
                         Optional.empty(), List.of(new RouteTables.Destination(new NodeId("n2"),
                                 40_000, Optional.empty())))), List.of(), List.of(), List.of(),
                         RouteTables.Probes.ANSWER, List.of(), List.of(), List.of())),
-                List.of(NetworkTable.of(network, List.of(task(network, 1, 11, 1)))));
+                List.of(NetworkTable.of(network, List.of(task(network, 1, 11, 1)))),
+                RouteTables.Unforwarded.NONE);
     }
 
     @Test void checkOfAnIntactKernelNeitherForksTheJvmNorWrites(@TempDir Path dir)

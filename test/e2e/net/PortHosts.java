@@ -27,6 +27,8 @@ abstract class PortHosts {
             iptables -A INPUT -i lo -j ACCEPT
             iptables -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT
             iptables -A INPUT -p tcp --dport 2377 -j ACCEPT
+            iptables -A INPUT -p tcp --dport 8000:9999 -j ACCEPT
+            iptables -A INPUT -p udp --dport 8000:9999 -j ACCEPT
             between='iptables -t mangle -A PREROUTING -i eth0 -s 10.77.0.0/25'
             $between -p tcp --syn ! --dport 2377 -j DROP; $between -p udp ! --dport 4789 -j DROP
             """;

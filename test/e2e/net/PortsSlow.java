@@ -1,8 +1,6 @@
 package e2e.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
@@ -160,20 +158,19 @@ class PortsSlow extends PortHosts {
     }
 
     @Order(5)
-    @Test void proxyIsGuardedByTheHostsFirewallAgain() throws IOException {
+    @Test void proxyObeysDockerUserToo() throws IOException {
         lab.docker("service rm echo inner").ok();
-        assertFalse(lab.status().contains("--port-forwarding"));
-        String warning = cluster.node(0).swarm("update", "--port-forwarding", "proxy").ok().err();
-        assertTrue(warning.contains("DOCKER-USER"), warning);
-        assertTrue(lab.status().contains("DOCKER-USER close none"), lab.status());
-        assertTrue(lab.status().contains(".jar update --port-forwarding kernel"), lab.status());
-        Lab.await("the rules are gone", () -> !net.sh(0, "iptables-save").contains("8080"));
+        net.sh(0, "iptables -I DOCKER-USER -i eth0 -m conntrack --ctorigdstport 8080 -j DROP");
+        cluster.node(0).swarm("update", "--port-forwarding", "proxy").ok();
+        Lab.await("the rules are gone", () -> !net.sh(0, "iptables-save -t nat").contains("8080"));
         assertEquals("", TrafficLab.seenAs(lab.client, "10.77.0.1:8080"));
+        net.sh(0, "iptables -D DOCKER-USER 1");
+        Lab.await("the port opens", () -> !TrafficLab.seenAs(lab.client, "10.77.0.1:8080").isEmpty());
         Lab.await("the proxy answers", () ->
                 !TrafficLab.seenAs(net.on(0), "127.0.0.1:8080").isEmpty());
         connectByIpv6();
         Lab.await("the second host has switched too",
-                () -> !net.sh(1, "iptables-save").contains("8080"));
+                () -> !net.sh(1, "iptables-save -t nat").contains("8080"));
         // The other tasks are behind the firewall, and the proxy first waits for them.
         Lab.await("the local task sees the address of its node",
                 () -> TrafficLab.seenAs(lab.client, "[fd00:77::2]:8080").equals("10.77.0.2"));

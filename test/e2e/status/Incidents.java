@@ -96,9 +96,8 @@ final class Incidents {
                     status("tunnel", "node1, node2, node4 cannot reach the containers on node3"),
                     shell(3, "iptables -t raw -D PREROUTING -p udp --dport 4789 -j DROP")),
             new Incident("firewall-rule",
-                    shell(2, "iptables -I DOCKER-USER -i eth0 -p tcp --dport 8080 "
-                            + "-m connlimit --connlimit-above 20 -j DROP"),
-                    status("networks", "does not close"), site -> site.runOffered(2, "iptables")),
+                    shell(2, "iptables -I DOCKER-USER -i eth0 -p tcp ! --dport 8080 -j DROP"),
+                    status("networks", "blocks"), site -> site.runOffered(2, "iptables")),
             new Incident("forwarding", shell(2, "sysctl net.ipv4.ip_forward=0"),
                     status("networks", "ip_forward"), site -> site.runOffered(2, "sysctl")),
             new Incident("second-daemon", NOTHING, error(4, "daemon", "in use by another daemon"),

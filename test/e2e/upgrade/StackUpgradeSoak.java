@@ -54,7 +54,6 @@ class StackUpgradeSoak extends StackHosts {
         String ask = "timeout 2 busybox wget -qO- http://" + net.address(2) + ":8010";
         net.sh(2, "iptables -A INPUT -p tcp --dport 8010 -j DROP");
         assertEquals("", TestNetwork.sh(client, ask).text());
-        assertTrue(manager.swarm("status").out().contains("--port-forwarding kernel"));
         manager.swarm("update", "--port-forwarding", "kernel").ok();
         Lab.await("the kernel forwards",
                 () -> net.sh(2, "iptables-save -t nat").contains("8010"));

@@ -212,7 +212,8 @@ public final class Export {
             String saved = context.environment.output(List.of("sh", "-c",
                     "PATH=$PATH:/usr/sbin:/sbin iptables-save 2>/dev/null"), "").text();
             String rule = UserRules.problemAfterMove(saved, ports);
-            warnings.add("check `iptables -S DOCKER-USER` on each host: after the move, "
+            warnings.add("allow the published ports in the firewall of each host, which they will "
+                    + "obey. Also check `iptables -S DOCKER-USER` there: after the move, "
                     + (rule.isEmpty() ? "a rule with --dport does not open a "
                             + "published port, see swarm-net(7)" : rule));
         }

@@ -81,8 +81,7 @@ final class MovedSettings {
         boolean lacksProxy = !file.str(FORWARDING).isEmpty() && present.str(FORWARDING).isEmpty();
         boolean getsProxy = lacksProxy && !repeated && !target.isDocker();
         if (lacksProxy && !getsProxy) {
-            target.warn().accept("unlike the old swarm, this has no --port-forwarding proxy, so "
-                    + "firewall rules in INPUT do not close its published ports");
+            target.warn().accept("unlike the old swarm, this has no --port-forwarding proxy");
         }
         if (getsProxy || !missing.isEmpty()) {
             context.update("/swarm", "", getsProxy ? "portForwarding=proxy&" : "",

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
@@ -94,8 +95,12 @@ public final class NodeRoutes {
     /// kernel.
     public void observe(Task task, TaskStatus status, Optional<Container> inspected) {
         numbers.observe(task, status, inspected.filter(Container::alive).isPresent());
-        routes.onHostPorts(task.id(), status.state().terminal() ? List.of()
-                : inspected.map(Container::ports).orElse(status.portStatus().ports()));
+        List<PortConfig> open = status.state().terminal() ? List.of()
+                : inspected.map(Container::ports).orElse(status.portStatus().ports());
+        routes.onHostPorts(task.id(), open);
+        routes.guardHostPorts(task, status.state().terminal() ? List.of() : Stream.concat(
+                task.endpoint().stream().flatMap(its -> its.ports().stream()), open.stream())
+                .toList());
         if (routes.observe(task, status.state(), inspected)) {
             waits.put(task.id(), await());
         }

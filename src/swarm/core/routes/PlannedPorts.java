@@ -1,5 +1,6 @@
 package swarm.core.routes;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -107,6 +108,18 @@ final class PlannedPorts {
 
     List<RouteTables.Port> forKernel() {
         return forwarded.values();
+    }
+
+    /// Returns all ports, without their destinations.
+    List<RouteTables.Port> all() {
+        List<RouteTables.Port> all = new ArrayList<>();
+        ports.forEach((name, tasks) -> {
+            Backend first = tasks.firstEntry().getValue();
+            first.published().stream().filter(port -> port.publishedKey().equals(name)).limit(1)
+                    .forEach(port -> all.add(new RouteTables.Port(port.publishedPort(),
+                            port.protocolOrTcp(), first.subnet(), List.of())));
+        });
+        return all;
     }
 
     boolean anyNeedsTunnel() {

@@ -22,7 +22,7 @@ import swarm.core.model.TaskId;
 /// @param peers      all nodes, this one too; none if this node has no data path
 /// @param forwarding present if the node has the tunnel for published ports
 public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeId, Peer> peers,
-        Optional<Forwarding> forwarding, List<NetworkTable> networks) {
+        Optional<Forwarding> forwarding, List<NetworkTable> networks, Unforwarded unforwarded) {
     /// The device through which the kernel hands packets to the relay.
     public static final String RELAY_DEVICE = "swarm1";
     /// Every host takes datagrams of 576 bytes (RFC 791), so no option narrows ports further.
@@ -37,6 +37,16 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
     public record Forwarding(List<Port> ports, List<LocalTask> tasks, List<PortConfig> closed,
             List<Long> hostUdp, Probes probes, List<NodeId> lost, List<NodeId> unreachable,
             List<String> writers) { }
+
+    /// The published ports that the kernel only has to guard: those that the proxy serves to all
+    /// clients, and those of mode host. The destination of the latter is the container's port.
+    public record Unforwarded(List<Port> proxied, List<Port> onHost) {
+        public static final Unforwarded NONE = new Unforwarded(List.of(), List.of());
+
+        public boolean isEmpty() {
+            return equals(NONE);
+        }
+    }
 
     /// What this node does with the probes of the others, which send it clients while it answers.
     public enum Probes {
@@ -69,7 +79,8 @@ public record RouteTables(NodeId node, long port, boolean owner, SortedMap<NodeI
     /// Returns the tables of a node that knows only networks.
     public static RouteTables of(NodeId node, long port, boolean owner,
             List<NetworkTable> networks) {
-        return new RouteTables(node, port, owner, new TreeMap<>(), Optional.empty(), networks);
+        return new RouteTables(node, port, owner, new TreeMap<>(), Optional.empty(), networks,
+                Unforwarded.NONE);
     }
 
     /// Returns this node, once the managers have given it a number.

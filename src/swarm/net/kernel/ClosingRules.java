@@ -1,71 +1,101 @@
 package swarm.net.kernel;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import swarm.core.routes.RouteTables;
+import swarm.net.kernel.FilterRule.Option;
 
-/// The rules that apply [PortDecisions] to the new connections of other machines. They are in
-/// `mangle PREROUTING`, where a packet still has its published port, and no rule of the engine
-/// comes first. They only drop or return. This host, its containers and the tunnel pass.
+/// The rules that send the new connections of other machines through [ChainCopy]s. They are in
+/// `mangle PREROUTING`, where no rule of the engine comes first. This host, its containers and the
+/// tunnel pass.
+///
+/// They only drop or return. An ACCEPT would skip the other copies and all later rules of the
+/// table. So it becomes a bit of the packet's mark, on which each chain of that copy returns.
 final class ClosingRules {
-    static final String ENTRY = PortRules.OWNER + "-CLOSE";
-    private static final String PORTS = ENTRY + "-PORTS";
     private static final String NEW_TO_HOST =
             "-m conntrack --ctstate NEW -m addrtype --dst-type LOCAL";
+    private static final String BIT = "0x1000000";
+    private static final String ACCEPTED = "--mark " + BIT + "/" + BIT;
+    private static final String CLEAR = "-j MARK --set-xmark 0x0/" + BIT;
 
     private final Ruleset rules = new Ruleset();
-    /// The names of the chains, by their rules. Ports with the same decision share them.
-    private final Map<List<String>, String> chains = new LinkedHashMap<>();
+    /// The first chain, and the beginning of the others' names.
+    private final String entry;
+    /// The names of our copies of ipsets, by those of the originals.
+    private final Map<String, String> sets;
 
-    private ClosingRules() { }
-
-    /// Returns the rules; none if no port has a decision.
-    static Ruleset of(Map<RouteTables.Port, List<Decision>> ports, PortRules.Host host) {
-        ClosingRules closing = new ClosingRules();
-        ports.forEach((port, decisions) -> decisions.forEach(its -> closing.add(port, its)));
-        if (!closing.rules.isEmpty()) {
-            closing.enter(host);
-        }
-        return closing.rules;
+    ClosingRules(String entry, Map<String, String> sets) {
+        this.entry = entry;
+        this.sets = sets;
     }
 
-    private void enter(PortRules.Host host) {
-        List<String> chain = rules.enter("mangle", "PREROUTING", NEW_TO_HOST, ENTRY);
-        chain.add("-i lo -j RETURN");
-        chain.add("-i " + PortTunnel.DEVICE + " -j RETURN");
-        host.outside().forEach(match -> chain.add(match + " -g " + PORTS));
-        host.inside().forEach(match -> chain.add(match + " -j RETURN"));
-        chain.add("-g " + PORTS);
+    /// Has a copy decide on the clients of a port.
+    void add(RouteTables.Port port, FilterChain copy) {
+        if (copy.mayDrop()) {
+            add(port.subnet().map(subnet -> "-d " + subnet + " ").orElse(""), port, copy);
+        }
     }
 
-    private void add(RouteTables.Port port, Decision decision) {
-        String protocol = "-p " + port.protocol() + " ";
-        String address = port.subnet().map(subnet -> "-d " + subnet + " ").orElse("");
-        rules.chain("mangle", PORTS).add(address + protocol + "--dport " + port.number() + " -j "
-                + target(protocol, decision));
+    /// Has those clients of a port on one interface dropped that a copy does not accept.
+    void addStrictly(RouteTables.Port port, String link, FilterChain copy) {
+        add("-i " + link + " ", port, new FilterChain(copy.name(), true, copy.chains()));
     }
 
-    /// Returns the target for a decision. Its chains are entered with `-g`, so RETURN in any of
-    /// them ends the decision.
-    private String target(String protocol, Decision decision) {
-        if (decision.branches().isEmpty()) {
-            return decision.drops() ? "DROP" : "RETURN";
+    private void add(String match, RouteTables.Port port, FilterChain copy) {
+        UnaryOperator<String> names =
+                chain -> entry + "-" + Ruleset.digest(List.of(copy.name(), chain));
+        String test = names.apply("-P " + copy.dropsRest());
+        rules.chain("mangle", entry + "-PORTS")
+                .add(match + "-p " + port.protocol() + " --dport " + port.number() + " -j " + test);
+        List<String> chain = rules.chain("mangle", test);
+        if (chain.isEmpty()) {
+            chain.addAll(List.of(CLEAR, "-j " + names.apply(copy.name())));
+            if (copy.dropsRest()) {
+                chain.add("-m mark ! " + ACCEPTED + " -j DROP");
+            }
+            chain.add(CLEAR);
+            copy.chains().keySet().forEach(its -> write(copy, its, names));
         }
-        List<String> lines = new ArrayList<>();
-        for (Decision.Branch branch : decision.branches()) {
-            String action = branch.then().branches().isEmpty() ? "-j " : "-g ";
-            lines.add(protocol + SetCopies.inCopies(branch.test().match()) + action
-                    + target(protocol, branch.then()));
+    }
+
+    private void write(FilterChain copy, String name, UnaryOperator<String> names) {
+        List<String> chain = rules.chain("mangle", names.apply(name));
+        chain.clear();
+        for (FilterRule rule : copy.chains().get(name)) {
+            String match = FilterRule.text(rule.conditions().stream().map(its -> own(its, rule)));
+            if (rule.target().equals("ACCEPT")) {
+                chain.add(match + "-g " + entry + "-PASS");
+            } else if (copy.isJump(rule)) {
+                chain.add(match + (rule.isGoto() ? "-g " : "-j ") + names.apply(rule.target()));
+                chain.add("-m mark " + ACCEPTED + " -j RETURN");
+            } else {
+                chain.add((match + FilterRule.text(rule.action().stream())).strip());
+            }
         }
-        if (decision.drops()) {
-            lines.add("-j DROP");
+    }
+
+    /// Returns a condition with our own set or table in the place of the operator's. A table of
+    /// `hashlimit` keeps its first rate for as long as any rule has its name.
+    private Option own(Option option, FilterRule rule) {
+        String value = option.name().equals("--hashlimit-name")
+                ? "swarm-" + Ruleset.digest(List.of(rule.match()))
+                : option.set().map(set -> sets.get(set) + option.value().substring(set.length()))
+                        .orElse(option.value());
+        return new Option(option.negated(), option.name(), value);
+    }
+
+    /// Returns the rules, to which no port can be added afterwards; none if no port was added.
+    Ruleset finish(PortRules.Host host) {
+        if (!rules.isEmpty()) {
+            rules.chain("mangle", entry + "-PASS").add("-j MARK --set-xmark " + BIT + "/" + BIT);
+            List<String> chain = rules.enter("mangle", "PREROUTING", NEW_TO_HOST, entry);
+            chain.add("-i lo -j RETURN");
+            chain.add("-i " + PortTunnel.DEVICE + " -j RETURN");
+            host.outside().forEach(match -> chain.add(match + " -g " + entry + "-PORTS"));
+            host.inside().forEach(match -> chain.add(match + " -j RETURN"));
+            chain.add("-g " + entry + "-PORTS");
         }
-        if (!chains.containsKey(lines)) {
-            chains.put(lines, ENTRY + "-" + chains.size());
-            rules.chain("mangle", chains.get(lines)).addAll(lines);
-        }
-        return chains.get(lines);
+        return rules;
     }
 }

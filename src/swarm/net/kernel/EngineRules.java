@@ -74,8 +74,7 @@ public final class EngineRules {
     /// Whether the output of `iptables-save` shows what [#gone] looks for. If not, the rules may
     /// still be in a table that this program does not list.
     public static boolean areIn(String saved) {
-        boolean hasChain = saved.lines().dropWhile(line -> !line.equals("*filter"))
-                .takeWhile(line -> !line.equals("COMMIT"))
+        boolean hasChain = HostChains.table(saved, "filter").stream()
                 .anyMatch(line -> line.startsWith(":DOCKER "));
         return hasChain
                 && saved.contains("\n-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER\n");
@@ -87,6 +86,13 @@ public final class EngineRules {
                 && Command.run("", iptables, "--wait", "-S", "DOCKER").succeeded()
                 && Command.run("", iptables, "--wait", "-t", "nat", "-C", "PREROUTING", "-m",
                         "addrtype", "--dst-type", "LOCAL", "-j", "DOCKER").succeeded();
+    }
+
+    /// Returns the problem of a host whose firewalld may have rules that only `nft` can list.
+    static Optional<Problem> unreadFirewalld() {
+        return Optional.of(Problem.Kind.NETWORKS.of("published ports may bypass firewalld: the "
+                + "program nft is missing").withRemedy("Install the package nftables there."))
+                .filter(_ -> Files.exists(FIREWALLD) && Subprocess.find("nft").isEmpty());
     }
 
     /// Returns whether firewalld runs and has the bridge in none of its zones. An engine puts its

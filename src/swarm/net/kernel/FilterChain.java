@@ -6,35 +6,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// A chain of the table `filter` with all chains that it jumps to, except ours. It follows a packet
-/// through them as the kernel does. The kernel refuses jumps in a circle.
+/// A chain of iptables with all chains that it jumps to, except ours. It follows a packet through
+/// them as the kernel does. The kernel refuses jumps in a circle.
 ///
-/// @param chains the rules by chain, beginning with those of `name`
-record FilterChain(String name, Map<String, List<FilterRule>> chains) {
-    /// Reads a chain from the lines of its table. The policy DROP becomes a last rule.
+/// @param dropsRest true if the policy is DROP
+/// @param chains    the rules by chain, beginning with those of `name`
+record FilterChain(String name, boolean dropsRest, Map<String, List<FilterRule>> chains) {
+    /// Reads a chain from the lines of its table.
     static FilterChain parse(String name, List<String> table) {
         TreeMap<String, List<String>> lines = new TreeMap<>();
+        lines.put(name, new ArrayList<>());
         for (String line : table) {
-            if (line.startsWith("-A ") && !line.startsWith("-A SWARM-")) {
+            if (line.startsWith(":")) {
+                lines.putIfAbsent(line.substring(1).split(" ")[0], new ArrayList<>());
+            } else if (line.startsWith("-A ") && !line.startsWith("-A SWARM-")
+                    && !line.contains(" -j SWARM-")) {
                 lines.computeIfAbsent(line.split(" ", 3)[1], _ -> new ArrayList<>()).add(line);
             }
         }
-        if (table.contains("-P " + name + " DROP")) {
-            lines.computeIfAbsent(name, _ -> new ArrayList<>()).add("-A " + name + " -j DROP");
-        }
-        FilterChain parsed = new FilterChain(name, new LinkedHashMap<>());
+        FilterChain parsed = new FilterChain(name,
+                table.stream().anyMatch(line -> line.startsWith(":" + name + " DROP")),
+                new LinkedHashMap<>());
         parsed.read(name, lines);
         return parsed;
     }
 
+    /// The jumps of a chain that only `nft` can list have lost their conditions, and are left out.
     private void read(String chain, Map<String, List<String>> lines) {
         if (lines.containsKey(chain) && !chains.containsKey(chain)) {
-            List<FilterRule> rules = new ArrayList<>();
-            lines.get(chain).forEach(line -> rules.add(FilterRule.parse(line, rules.size() + 1)));
-            chains.put(chain, rules);
-            rules.forEach(rule -> read(rule.target(), lines));
+            List<FilterRule> rules = lines.get(chain).stream().map(FilterRule::parse).toList();
+            List<FilterRule> hidden = rules.stream().filter(FilterRule::isHidden).toList();
+            chains.put(chain, hidden.isEmpty() ? rules : hidden);
+            chains.get(chain).forEach(rule -> read(rule.target(), lines));
         }
     }
 
@@ -42,48 +48,84 @@ record FilterChain(String name, Map<String, List<FilterRule>> chains) {
         return chains.values().stream().flatMap(List::stream);
     }
 
-    /// Whether the target of a rule is a chain that has rules.
+    boolean mayDrop() {
+        return dropsRest || rules().anyMatch(FilterRule::drops);
+    }
+
+    /// Whether the target of a rule is a chain.
     boolean isJump(FilterRule rule) {
         return chains.containsKey(rule.target());
     }
 
-    /// Returns a rule, and those of the chain that it jumps to.
-    Stream<FilterRule> withTarget(FilterRule rule) {
-        return Stream.concat(Stream.of(rule),
-                chains.getOrDefault(rule.target(), List.of()).stream());
+    /// Returns a rule, and those of all chains that it leads to.
+    Stream<FilterRule> withTargets(FilterRule rule) {
+        List<FilterRule> all = new ArrayList<>(List.of(rule));
+        Map<String, List<FilterRule>> left = new TreeMap<>(chains);
+        for (int next = 0; next < all.size(); next++) {
+            Optional.ofNullable(left.remove(all.get(next).target())).ifPresent(all::addAll);
+        }
+        return all.stream();
     }
 
     /// Returns the chain with only the rules for a client that has these traits.
     FilterChain forClient(List<FilterRule.Option> traits) {
+        return only(rule -> rule.appliesTo(traits));
+    }
+
+    /// Returns the chain for a client that no rule names, and that keeps within all rates.
+    FilterChain forStranger() {
+        return only(rule -> rule.appliesTo(rule.target().matches("ACCEPT|RETURN")
+                ? rule.traits().stream().filter(FilterRule.Option::isRate).toList() : List.of()));
+    }
+
+    private FilterChain only(Predicate<FilterRule> wanted) {
         Map<String, List<FilterRule>> kept = new LinkedHashMap<>(chains);
-        kept.replaceAll(
-                (_, rules) -> rules.stream().filter(rule -> rule.appliesTo(traits)).toList());
-        return new FilterChain(name, kept);
+        kept.replaceAll((_, rules) -> rules.stream().filter(wanted).toList());
+        return new FilterChain(name, dropsRest, kept);
     }
 
     /// Returns the rule that drops a packet; empty if the packet passes.
     Optional<FilterRule> dropping(FirstPacket packet) {
-        return verdict(name, packet).filter(FilterRule::drops);
+        return verdict(name, packet).or(this::policy).filter(FilterRule::drops);
+    }
+
+    private Optional<FilterRule> policy() {
+        return Optional.of("-A " + name + " -j DROP").filter(_ -> dropsRest).map(FilterRule::parse);
     }
 
     boolean drops(FirstPacket packet) {
         return dropping(packet).isPresent();
     }
 
-    /// Returns the last rule that names ports among the one that drops a packet and the jumps that
-    /// lead there. Empty if the packet passes, or is dropped whatever its port.
-    Optional<FilterRule> closingPort(FirstPacket packet) {
-        return drops(packet) ? closingPort(name, packet) : Optional.empty();
+    /// Returns the rules that the packet of any client may meet, and last the policy.
+    List<FilterRule> met(FirstPacket packet) {
+        List<FilterRule> met = new ArrayList<>();
+        if (!decidesOnAll(name, packet, met, new TreeMap<>())) {
+            policy().ifPresent(met::add);
+        }
+        return met;
     }
 
-    private Optional<FilterRule> closingPort(String chain, FirstPacket packet) {
+    /// Returns whether no client's packet returns from a chain. `known` has earlier results.
+    private boolean decidesOnAll(String chain, FirstPacket packet, List<FilterRule> met,
+            Map<String, Boolean> known) {
+        if (known.putIfAbsent(chain, false) != null) {
+            return known.get(chain);
+        }
+        boolean mayReturn = false;
         for (FilterRule rule : chains.getOrDefault(chain, List.of())) {
-            if (endsChain(rule, packet)) {
-                Optional<FilterRule> later = closingPort(rule.target(), packet);
-                return later.isEmpty() && rule.namesPorts() ? Optional.of(rule) : later;
+            if (rule.matches(packet)) {
+                met.add(rule);
+                boolean decides = isFinal(rule) || decidesOnAll(rule.target(), packet, met, known);
+                boolean returns = !decides && (rule.isGoto() || rule.target().equals("RETURN"));
+                mayReturn |= returns;
+                if (rule.traits().isEmpty() && (decides || returns)) {
+                    known.put(chain, !mayReturn);
+                    break;
+                }
             }
         }
-        return Optional.empty();
+        return known.get(chain);
     }
 
     /// Returns the rule that accepts or drops a packet; empty if the packet returns from the chain.
@@ -104,20 +146,5 @@ record FilterChain(String name, Map<String, List<FilterRule>> chains) {
 
     private static boolean isFinal(FilterRule rule) {
         return rule.drops() || rule.target().equals("ACCEPT");
-    }
-
-    /// Returns the rule at which the ways of two packets part, if just one of them is dropped.
-    Optional<FilterRule> separating(FirstPacket one, FirstPacket other) {
-        return drops(one) == drops(other) ? Optional.empty() : separating(name, one, other);
-    }
-
-    private Optional<FilterRule> separating(String chain, FirstPacket one, FirstPacket other) {
-        for (FilterRule rule : chains.getOrDefault(chain, List.of())) {
-            if (endsChain(rule, one) || endsChain(rule, other)) {
-                boolean bothEnter = rule.matches(one) && rule.matches(other);
-                return bothEnter ? separating(rule.target(), one, other) : Optional.of(rule);
-            }
-        }
-        return Optional.empty();
     }
 }

@@ -9,32 +9,36 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import swarm.core.model.Subnet;
 
-/// A rule of the table `filter`, as `iptables-save` prints it. A [FirstPacket] decides some of its
+/// A rule of iptables, as `iptables-save` prints it. A [FirstPacket] decides some of its
 /// conditions. All others, such as a source, a set or a rate, count as traits of the client.
 ///
-/// @param position its number in the chain, from 1
-/// @param action   `-j` or `-g`, the target and its options; empty for a rule that only counts
-record FilterRule(String chain, int position, List<Option> conditions, List<Option> action) {
+/// @param action `-j` or `-g`, the target and its options; empty for a rule that only counts
+record FilterRule(String chain, List<Option> conditions, List<Option> action) {
     /// An option and its words. A quoted word may contain spaces.
     private static final Pattern OPTION =
             Pattern.compile(" (! )?(-\\S+)((?: \"(?:[^\"\\\\]|\\\\.)*+\"| [^-!]\\S*)*)");
-    private static final List<String> PORT = List.of("--dport", "--dports", "--ports");
-    /// The further conditions that [#forOriginalPort] replaces.
-    private static final List<String> PLACE = List.of("-i", "-p", "-o", "-d");
-    /// The remaining ones that are not traits.
-    private static final List<String> DECIDED = List.of("-m", "--comment", "--ctorigdstport",
-            "--ctorigdst", "--ctdir", "--ctstate", "--state", "--tcp-flags", "--dst-type",
-            "--ctproto");
-    /// The traits that say who a client is, and not how it behaves.
-    private static final List<String> SOURCE = List.of("-s", "--src-range", "--match-set");
+    /// The conditions that read what the translation of a packet changes.
+    private static final List<String> DESTINATION =
+            List.of("--dport", "--dports", "--ports", "-d", "-o", "--dst-type");
+    /// The other ones that are not traits.
+    private static final List<String> DECIDED = List.of("-i", "-p", "--comment", "--ctorigdstport",
+            "--ctorigdst", "--ctdir", "--ctstate", "--state", "--tcp-flags", "--ctproto");
+    /// The modules that test something even without an option. `nft` marks a hidden rule.
+    private static final List<String> BARE_MODULES = List.of("socket", "rpfilter", "nft");
 
     record Option(boolean negated, String name, String value) {
         boolean isTrait() {
-            return !PORT.contains(name) && !PLACE.contains(name) && !DECIDED.contains(name);
+            return name.equals("-m") ? BARE_MODULES.contains(value)
+                    : !DESTINATION.contains(name) && !DECIDED.contains(name);
         }
 
-        boolean isSource() {
-            return SOURCE.contains(name);
+        boolean isRate() {
+            return name.matches("--(hash|conn)?limit.*") && !negated;
+        }
+
+        /// Returns the name of the ipset that this tests.
+        Optional<String> set() {
+            return name.equals("--match-set") ? Optional.of(value.split(" ")[0]) : Optional.empty();
         }
 
         /// Whether a client with that trait has this one. Negations are ignored.
@@ -49,7 +53,7 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
     }
 
     /// Reads a line that begins with `-A`.
-    static FilterRule parse(String line, int position) {
+    static FilterRule parse(String line) {
         List<Option> options = new ArrayList<>();
         for (Matcher match = OPTION.matcher(" " + line); match.find(); ) {
             options.add(new Option(match.group(1) != null, match.group(2), match.group(3).strip()));
@@ -58,31 +62,17 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
         while (action < options.size() && !options.get(action).name().matches("-[jg]")) {
             action++;
         }
-        return new FilterRule(options.getFirst().value(), position, options.subList(1, action),
+        return new FilterRule(options.getFirst().value(), options.subList(1, action),
                 options.subList(action, options.size()));
     }
 
     /// Returns a rule that only tests these conditions.
     static FilterRule of(List<Option> conditions) {
-        return new FilterRule("", 0, conditions, List.of());
-    }
-
-    /// Returns a rule that tests the conditions of both; empty if it would have an option twice.
-    Optional<FilterRule> and(FilterRule other) {
-        List<Option> both = Stream.concat(conditions.stream(), other.conditions.stream()).toList();
-        boolean repeats = both.stream().map(Option::name).distinct().count() < both.size();
-        return repeats ? Optional.empty() : Optional.of(of(both));
+        return new FilterRule("", conditions, List.of());
     }
 
     String target() {
         return action.isEmpty() ? "" : action.getFirst().value();
-    }
-
-    /// Returns the words of the first option with this name; empty if there is none.
-    String value(String name) {
-        return Stream.concat(conditions.stream(), action.stream())
-                .filter(option -> option.name().equals(name)).map(Option::value).findFirst()
-                .orElse("");
     }
 
     boolean isGoto() {
@@ -93,21 +83,19 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
         return target().equals("DROP") || target().equals("REJECT");
     }
 
-    /// Whether the rule is only for the destination ports that it lists.
-    boolean namesPorts() {
-        return conditions.stream()
-                .anyMatch(option -> PORT.contains(option.name()) && !option.negated());
+    /// Whether a condition reads what the translation of a packet changes.
+    boolean testsDestination() {
+        return isBypass() || conditions.stream().anyMatch(its -> DESTINATION.contains(its.name()));
     }
 
-    /// Whether the rule is only for the clients that it lists.
-    boolean namesSource() {
-        return conditions.stream().anyMatch(option -> option.isSource() && !option.negated());
+    /// Whether this is one of the rules that leave forwarded packets to our copy.
+    boolean isBypass() {
+        return target().equals("RETURN") && UserRules.BYPASS.contains(match() + "-j RETURN");
     }
 
-    /// Whether the rule only applies ufw's default. ufw has such rules for the ports of SMB and
-    /// DHCP, to keep them out of its log.
-    boolean isUfwPolicy() {
-        return target().equals("ufw-skip-to-policy-input");
+    /// Whether the rule may accept or drop a packet for reasons that iptables does not list.
+    boolean isOpaque() {
+        return isHidden() || target().matches("(NF)?QUEUE|SYNPROXY");
     }
 
     /// Whether this stands for a rule that only `nft` can list.
@@ -172,34 +160,13 @@ record FilterRule(String chain, int position, List<Option> conditions, List<Opti
     }
 
     /// Whether a list such as `80,8000:8099` has a port.
-    private static boolean lists(String list, long port) {
+    static boolean lists(String list, long port) {
         return Stream.of(list.split(",")).filter(range -> range.matches("\\d{1,5}(:\\d{1,5})?"))
                 .map(range -> range.split(":")).anyMatch(ends -> Long.parseLong(ends[0]) <= port
                         && port <= Long.parseLong(ends[ends.length - 1]));
     }
 
-    /// Returns the arguments of a copy that finds the packet by its original port, wherever it is
-    /// forwarded. The copy names the interface, so that it spares what containers send. In INPUT,
-    /// `-d` means the original address.
-    String forOriginalPort(FirstPacket packet) {
-        String kept = text(conditions.stream().filter(
-                option -> !PORT.contains(option.name()) && !PLACE.contains(option.name())));
-        String withoutUnusedModules = kept.replaceAll("-m (tcp|udp|multiport) (?=-m |$)", "");
-        String address = text(conditions.stream()
-                .filter(option -> option.name().equals("-d") && !packet.isForwarded())
-                .map(option -> new Option(option.negated(), "--ctorigdst", option.value())));
-        return ("-i " + packet.in() + " -p " + packet.protocol() + " " + withoutUnusedModules
-                + "-m conntrack " + address + "--ctorigdstport " + packet.originalPort()
-                + " --ctdir ORIGINAL " + text(action.stream())).strip();
-    }
-
-    /// Returns the arguments of a copy that leaves out the connections to an original port.
-    String exceptOriginalPort(long port) {
-        return (match() + "-m conntrack ! --ctorigdstport " + port + " "
-                + text(action.stream())).strip();
-    }
-
-    private static String text(Stream<Option> options) {
+    static String text(Stream<Option> options) {
         return options.map(option -> option + " ").collect(Collectors.joining());
     }
 

@@ -22,7 +22,6 @@ final class Firewall {
 
     private final Iptables iptables;
     private final Consumer<String> onDamage;
-    private final SetCopies sets = new SetCopies();
     /// What was written last, by owner. It only tells a repair from a change, for the log.
     private final TreeMap<String, Ruleset> written = new TreeMap<>();
     /// What the kernel has, by owner; empty if it has to be read.
@@ -31,8 +30,8 @@ final class Firewall {
     private int forward;
     /// The rules before that position.
     private List<String> beforeUser = List.of();
-    /// The user's rules, as last read.
-    private UserRules user = new UserRules("", Iptables::listIpv6);
+    /// All rules, as last read.
+    private String saved = "";
     /// The rules that are still to be written, by owner. The new jumps of a later owner come before
     /// those of an earlier one.
     private final Map<String, Staged> staged = new LinkedHashMap<>();
@@ -52,7 +51,7 @@ final class Firewall {
 
     /// Returns the harm of rules that iptables cannot list; empty if there is none.
     Optional<Problem> problem() {
-        return iptables.problem().or(this::bypass).or(sets::problem);
+        return iptables.problem().or(this::bypass);
     }
 
     /// Docker 20.10 puts the rules of a new network first, and then DOCKER-USER before them. It
@@ -68,32 +67,25 @@ final class Firewall {
                         + "in DOCKER-USER only with iptables."));
     }
 
-    UserRules user() {
-        return user;
+    /// Returns all rules in the form of `iptables-save`, as last read.
+    String saved() throws IOException {
+        rules(PortRules.OWNER);
+        return saved;
     }
 
     /// Returns the rules that the kernel has for an owner.
     Ruleset rules(String owner) throws IOException {
         if (known.isEmpty()) {
-            read();
+            onSaved(iptables.save());
         }
         return known.get().getOrDefault(owner, new Ruleset());
     }
 
-    /// Reads the rules now. If that fails, nothing is written until they have been read.
-    void read() throws IOException {
-        forget();
-        onSaved(iptables.save());
-    }
-
     /// Takes the rules that the kernel has from a run of `iptables-save`.
     void onSaved(Subprocess.Result result) throws IOException {
-        String saved = iptables.complete(result);
+        saved = iptables.complete(result);
         known = Optional.of(Ruleset.parse(saved));
-        sets.onListed(saved);
-        user = new UserRules(saved, Iptables::listIpv6);
-        List<String> chain = saved.lines().dropWhile(line -> !line.equals("*filter"))
-                .takeWhile(line -> !line.equals("COMMIT"))
+        List<String> chain = HostChains.table(saved, "filter").stream()
                 .filter(line -> line.startsWith("-A FORWARD ")).toList();
         forward = 2 + chain.indexOf("-A FORWARD -j DOCKER-USER");
         beforeUser = chain.subList(0, forward - 1);
@@ -161,11 +153,8 @@ final class Firewall {
         }
         written.keySet().removeAll(wanted.keySet());
         forget();
-        Subprocess.Result done = iptables.restore(sets.prepare(changes));
+        Subprocess.Result done = iptables.restore(changes);
         if (done.succeeded()) {
-            if (changes.contains(ClosingRules.ENTRY)) {
-                sets.destroyUnused();
-            }
             if (usesPosition) {
                 checkPosition();
             }

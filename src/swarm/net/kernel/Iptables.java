@@ -74,19 +74,6 @@ final class Iptables {
         return text.toString();
     }
 
-    /// Returns the rules of the table `filter` for IPv6, in the form of `ip6tables -S`. Of a hidden
-    /// table these are only those of INPUT; none if they cannot be listed.
-    static String listIpv6() {
-        try {
-            String all = Command.run("", "ip6tables", LOCK_WAIT, "-S").output();
-            String listed = all.contains("-P INPUT ") ? all
-                    : Command.run("", "ip6tables", LOCK_WAIT, "-S", "INPUT").output();
-            return listed.contains("-P INPUT ") ? listed : "";
-        } catch (IOException missing) {
-            return "";
-        }
-    }
-
     private boolean usesNftables() throws IOException {
         return Command.run("", program, "--version").output().contains("nf_tables");
     }

@@ -10,8 +10,8 @@ import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
 
 /// Writes our rules in ip6tables. They close the tunnels of a node with an IPv6 address to
-/// strangers, and the published ports that the operator has closed only for IPv4. Networks and
-/// ports work without them, so a failure is only reported.
+/// strangers, and published ports as [PortGuard] decides. Networks and ports work without them, so
+/// a failure is only reported.
 ///
 /// Owned by one thread.
 final class Ipv6Guard {
@@ -26,11 +26,22 @@ final class Ipv6Guard {
         firewall = new Firewall(Iptables.forIpv6(), onDamage);
     }
 
+    /// Reads all rules now. Returns them in the form of `ip6tables-save`; none if that fails.
+    String read() {
+        firewall.forget();
+        try {
+            return firewall.saved();
+        } catch (IOException unreadable) {
+            // The next write fails too, and that is reported.
+            return "";
+        }
+    }
+
     /// Writes the rules, or removes them if they are no longer needed. `closing` has those of the
     /// published ports.
     void write(Pass pass, Ruleset closing) {
         RouteTables tables = pass.tables();
-        boolean hasTunnels = !tables.networks().isEmpty()
+        boolean hasTunnels = tables.owner() && !tables.networks().isEmpty()
                 && tables.self().filter(self -> IpAddress.isV6(self.address())).isPresent();
         boolean needed = hasTunnels || !closing.isEmpty();
         if (!needed && !mayHaveRules) {
@@ -39,12 +50,9 @@ final class Ipv6Guard {
         if (problem.isPresent()) {
             requestLegacyModule();
         }
-        if (pass.isCheck()) {
-            firewall.forget();
-        }
         List<Problem> failures = new ArrayList<>();
-        firewall.stage(PortRules.OWNER, "IPv6", _ -> hasTunnels
-                ? Ruleset.union(List.of(closing, PortRules.forIpv6(tables))) : closing);
+        ClosedPorts.stage(firewall, tables, "IPv6", closing,
+                _ -> hasTunnels ? PortRules.forIpv6(tables) : new Ruleset());
         firewall.commit(failures);
         mayHaveRules = needed;
         String harm = hasTunnels ? "the tunnel accepts any sender: "

@@ -28,9 +28,6 @@ final class KernelNode {
     /// The tunnel's settings that were written last; empty if they have to be compared.
     private Optional<List<Object>> written = Optional.empty();
 
-    /// This machine when its interfaces were last read; empty before the first pass.
-    private Optional<PortRules.Host> host = Optional.empty();
-
     /// `onDamage` receives the name of each part that another program has changed.
     KernelNode(Firewall firewall, Consumer<String> onDamage) {
         this.onDamage = onDamage;
@@ -74,14 +71,10 @@ final class KernelNode {
 
     /// Stages the rules, with those of the published ports that are `bound`. A port is opened in
     /// the same write that closes it to the clients whom the operator's rules drop.
-    void stageRules(Pass pass, Set<String> bound, ClosedPorts closed) {
-        if (pass.readsDevices()) {
-            host = Optional.of(pass.interfaces().host());
-        }
-        firewall.stage(PortRules.OWNER,
+    void stageRules(Pass pass, PortRules.Host host, Set<String> bound, ClosedPorts closed) {
+        ClosedPorts.stage(firewall, pass.tables(),
                 "published ports (they need none after `swarm update --port-forwarding proxy`)",
-                before -> Ruleset.union(List.of(closed.ipv4(),
-                        PortRules.of(pass.tables(), host.orElseThrow(), bound, before))));
+                closed.ipv4(), before -> PortRules.of(pass.tables(), host, bound, before));
     }
 
     /// Writes the tunnel if the kernel has the rules: other nodes send to it as soon as it answers

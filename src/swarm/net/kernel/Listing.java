@@ -4,7 +4,7 @@ import java.io.IOException;
 import swarm.runtime.Subprocess;
 
 /// All that a check reads from the kernel with programs: six, for any number of networks.
-/// [Ipv6Guard] runs a seventh on a node with an IPv6 address or a closed port.
+/// [ClosedPorts] also lists the rules of ip6tables and of nftables.
 ///
 /// | what we put into the kernel | listed in | compared by |
 /// |---|---|---|

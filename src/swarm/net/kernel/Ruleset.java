@@ -31,7 +31,8 @@ final class Ruleset {
     static final String AFTER_USER = "SWARM-NODE-FORWARD";
     /// The name of one of our chains. Its beginning names the owner: a network, or a part of the
     /// node.
-    private static final String NAME = "(?<name>(?<owner>SWARM-(?:[0-9]+|NODE|LAN))[^ ]*)";
+    private static final String NAME =
+            "(?<name>(?<owner>SWARM-(?:[0-9]+|NODE|LAN|CLOSE\\w+))[^ ]*)";
     private static final Pattern CHAIN = Pattern.compile(":" + NAME + " .*");
     private static final Pattern RULE = Pattern.compile("-A " + NAME + " (?<rule>.*)");
     private static final Pattern JUMP =
@@ -188,7 +189,7 @@ final class Ruleset {
         return comment.find() && comment.group(1).equals(digest(wanted));
     }
 
-    private static String digest(List<String> rules) {
+    static String digest(List<String> rules) {
         CRC32 sum = new CRC32();
         sum.update(String.join("\n", rules).getBytes(StandardCharsets.UTF_8));
         return Long.toHexString(sum.getValue());

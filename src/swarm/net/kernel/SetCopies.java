@@ -1,14 +1,10 @@
 package swarm.net.kernel;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32;
-import swarm.core.model.Problem;
 import swarm.runtime.Subprocess;
 
 /// Our copies of the ipsets that the operator's rules use. A rule keeps its set in use, so with the
@@ -16,97 +12,68 @@ import swarm.runtime.Subprocess;
 ///
 /// Owned by one thread.
 final class SetCopies {
-    private static final String PREFIX = "swarm-";
-    private static final String OPTION = "--match-set ";
-    private static final Pattern NAME = Pattern.compile(OPTION + "(\\S+)");
+    /// A copy in one of our rules.
+    private static final Pattern USED =
+            Pattern.compile("(?m)^-A SWARM-.* --match-set (swarm-[0-9a-f]{1,8}) ");
     /// The name in a line of `ipset save`.
     private static final Pattern SAVED_NAME = Pattern.compile("(?m)(?<=^create |^add )\\S+");
 
-    /// The operator's sets in the last listing, by the names of their copies.
-    private final TreeMap<String, String> originals = new TreeMap<>();
     /// The copies that exist, each with its original as last saved; empty if that is unknown.
     private final TreeMap<String, String> copies = new TreeMap<>();
-    /// Why a copy is missing or outdated; empty if none is.
-    private Optional<Problem> problem = Optional.empty();
+    /// The last result of [#refresh].
+    private Map<String, String> wanted = new TreeMap<>();
 
-    /// Returns the conditions of a rule with our copies in place of its sets.
-    static String inCopies(String match) {
-        return NAME.matcher(match).replaceAll(set -> OPTION + copyName(set.group(1)));
-    }
-
-    private static String copyName(String original) {
-        CRC32 checksum = new CRC32();
-        checksum.update(original.getBytes(StandardCharsets.UTF_8));
-        return PREFIX + Long.toHexString(checksum.getValue());
-    }
-
-    /// Takes a listing of all rules, and gives the copies in them the members of their originals.
+    /// Takes a listing of all rules, which may have the copies of an earlier daemon.
     void onListed(String rules) {
-        List<String> sets = names(rules);
-        originals.clear();
-        problem = Optional.empty();
-        sets.stream().filter(set -> !set.startsWith(PREFIX))
-                .forEach(set -> originals.put(copyName(set), set));
-        sets.stream().filter(set -> set.startsWith(PREFIX)).forEach(copy -> {
-            copies.putIfAbsent(copy, "");
-            refresh(copy);
-        });
-    }
-
-    /// Makes the copies that new rules need. Returns the rules, with the original for each copy
-    /// that cannot be made: the port must close in any case.
-    String prepare(String rules) {
-        names(rules).forEach(this::refresh);
-        return NAME.matcher(rules)
-                .replaceAll(set -> Matcher.quoteReplacement(OPTION + usable(set.group(1))));
-    }
-
-    private String usable(String copy) {
-        return copies.containsKey(copy) ? copy : originals.getOrDefault(copy, copy);
-    }
-
-    /// Destroys the copies that no rule uses. The kernel refuses that for the others.
-    void destroyUnused() throws IOException {
-        for (String copy : List.copyOf(copies.keySet())) {
-            if (Command.run("", "ipset", "destroy", copy).succeeded()) {
-                copies.remove(copy);
-            }
+        if (rules.contains(" --match-set swarm-")) {
+            USED.matcher(rules).results().forEach(set -> copies.putIfAbsent(set.group(1), ""));
         }
     }
 
-    Optional<Problem> problem() {
-        return problem;
-    }
-
-    private void refresh(String copy) {
-        if (!originals.containsKey(copy)) {
-            return;
-        }
-        String failure = "cannot copy the ipset " + originals.get(copy);
-        try {
-            String saved = Command.run("", "ipset", "save", originals.get(copy)).orFail(failure);
-            if (!saved.equals(copies.get(copy))) {
-                replace(copy, saved).orFail(failure);
+    /// Gives the copies the members of their originals. Returns the names of the copies by those of
+    /// the originals, without the sets that cannot be copied.
+    Map<String, String> refresh(List<String> originals) throws IOException {
+        Map<String, String> names = new TreeMap<>();
+        for (String original : Subprocess.find("ipset").isEmpty() ? List.<String>of() : originals) {
+            String saved = Command.run("", "ipset", "save", original).output();
+            String creation = saved.lines().findFirst().orElse("");
+            // A set of another type or family cannot take the place of a copy that is in use.
+            String copy = "swarm-" + Ruleset.digest(List.of(creation.replaceFirst(
+                    "(create \\S+ \\S+( family \\S+)?).*", "$1")));
+            // The copy of a list would hold the operator's sets, which are its members.
+            boolean isCopyable = creation.startsWith("create ") && !creation.contains(" list:set");
+            if (isCopyable && (saved.equals(copies.get(copy)) && exists(copy)
+                    || replace(copy, creation, saved))) {
                 copies.put(copy, saved);
+                names.put(original, copy);
             }
-        } catch (IOException failed) {
-            problem = Optional.of(Problem.Kind.NETWORKS.of(failed.getMessage()).withRemedy(
-                    "Install the package ipset there, or rename a set that has a new type."));
         }
+        wanted = names;
+        return names;
+    }
+
+    /// `ipset destroy` without a name also destroys a copy, if a reload has removed our rules.
+    private static boolean exists(String copy) throws IOException {
+        return Command.run("", "ipset", "list", "-name", copy).succeeded();
     }
 
     /// Fills a second set and swaps the two, so that no packet meets a part of the members. The
     /// first two commands fail harmlessly if the copy exists, and if no crash has left that set.
-    private static Subprocess.Result replace(String copy, String saved) throws IOException {
+    private static boolean replace(String copy, String creation, String saved) throws IOException {
         String next = copy + "-next";
-        String creation = saved.lines().findFirst().orElse("");
         Command.run(SAVED_NAME.matcher(creation).replaceAll(copy) + "\n", "ipset", "restore");
         Command.run("", "ipset", "destroy", next);
         return Command.run(SAVED_NAME.matcher(saved).replaceAll(next) + "\nswap " + next + " "
-                + copy + "\ndestroy " + next + "\n", "ipset", "restore");
+                + copy + "\ndestroy " + next + "\n", "ipset", "restore").succeeded();
     }
 
-    private static List<String> names(String rules) {
-        return NAME.matcher(rules).results().map(set -> set.group(1)).distinct().toList();
+    /// Destroys the copies that are no longer wanted. The kernel refuses that while a rule has one.
+    void destroyUnused() throws IOException {
+        for (String copy : List.copyOf(copies.keySet())) {
+            if (!wanted.containsValue(copy)
+                    && (Command.run("", "ipset", "destroy", copy).succeeded() || !exists(copy))) {
+                copies.remove(copy);
+            }
+        }
     }
 }

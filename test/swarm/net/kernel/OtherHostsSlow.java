@@ -234,7 +234,8 @@ class OtherHostsSlow {
                     address, List.of(), List.of(), "", List.of(), true, false, false));
         }
         return new RouteTables(peers.firstKey(), 4_789, true, peers, Optional.empty(),
-                List.of(NetworkTable.of(TestObjects.network("front", 1, false), tasks)));
+                List.of(NetworkTable.of(TestObjects.network("front", 1, false), tasks)),
+                RouteTables.Unforwarded.NONE);
     }
 
     /// Returns the tables of the first of two nodes. The tasks of the ports are on the second.
@@ -251,6 +252,7 @@ class OtherHostsSlow {
                 Optional.of(new RouteTables.Forwarding(ports, List.of(), List.of(), List.of(),
                         RouteTables.Probes.ANSWER, List.of(), List.of(),
                         Collections.nCopies(writers, "container"))),
-                List.of(NetworkTable.of(TestObjects.network("front", 1, false), List.of())));
+                List.of(NetworkTable.of(TestObjects.network("front", 1, false), List.of())),
+                RouteTables.Unforwarded.NONE);
     }
 }

@@ -121,6 +121,7 @@ class SiteRulesTest {
                 new TreeMap<>(Map.of(self.node(), self)), Optional.of(new RouteTables.Forwarding(
                         List.of(), List.of(), List.of(), List.of(), probes, List.of(), List.of(),
                         List.of())),
-                List.of()), HOST, Set.of(), before);
+                List.of(),
+                RouteTables.Unforwarded.NONE), HOST, Set.of(), before);
     }
 }

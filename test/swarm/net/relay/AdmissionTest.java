@@ -39,7 +39,8 @@ class AdmissionTest {
                 .forEach(peer -> peers.put(peer.node(), peer));
         Network network = TestObjects.encrypted(TestObjects.network("back", 2, false));
         RouteTables tables = new RouteTables(new NodeId("n1"), 4_789, true, peers,
-                Optional.empty(), List.of(table(network, 2)));
+                Optional.empty(), List.of(table(network, 2)),
+                RouteTables.Unforwarded.NONE);
         assertEquals(Optional.of("241.0.0.2"), tables.way(network, endpoint(2)));
         assertEquals(Optional.empty(), tables.way(network, endpoint(3)), "an unknown node");
     }
@@ -50,7 +51,8 @@ class AdmissionTest {
                 .forEach(peer -> peers.put(peer.node(), peer));
         Admission admission = new Admission(new RouteTables(new NodeId("n1"), 4_789, true, peers,
                 Optional.empty(), List.of(table(TestObjects.network("front", 1, false), 2),
-                        table(TestObjects.encrypted(TestObjects.network("back", 2, false)), 3))));
+                        table(TestObjects.encrypted(TestObjects.network("back", 2, false)), 3)),
+                RouteTables.Unforwarded.NONE));
         assertEquals(4_789, admission.port(packet(2, 4_097)));
         assertEquals(4_790, admission.port(packet(3, 4_098)));
         assertEquals(0, admission.port(packet(3, 4_097)));
