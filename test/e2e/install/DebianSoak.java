@@ -143,6 +143,7 @@ class DebianSoak {
     @Order(2)
     @Test void swarmWorksBehindUfwAndBesideAVpnThatTakesAllTraffic() throws IOException {
         second.sh(INSTALL + "ufw wireguard-tools wireguard-go\n" + manual("ufw")
+                + "\nufw allow 8081/tcp"
                 + "\nufw --force enable");
         awaitHealth();
         second.write("/etc/wireguard/wg0.conf", "[Interface]\nAddress = 192.0.2.2/32\nPrivateKey = "
@@ -165,7 +166,7 @@ class DebianSoak {
         Lab.await("the new task waits", () -> first.sh("swarm service ps --no-trunc plain")
                 .contains("container engine not usable"));
         assertEquals(task, second.sh("docker ps -qf name=plain"));
-        second.write("/etc/nftables.conf", manual("nftables"));
+        second.write("/etc/nftables.conf", manual("nftables").replace("8080", "8080, 8081"));
         second.sh("systemctl restart docker; systemctl reload nftables");
         awaitHealth();
     }
@@ -186,7 +187,7 @@ class DebianSoak {
         second.sh("systemctl stop nftables; systemctl restart docker\n" + INSTALL + "firewalld\n"
                 + "systemctl start firewalld; firewall-cmd --add-port=2377/tcp");
         awaitStatus("node2.* firewalld has started after the engine.* `systemctl restart docker`");
-        second.sh(manual("firewalld"));
+        second.sh("firewall-cmd --permanent --add-port=8081/tcp\n" + manual("firewalld"));
         awaitHealth();
         second.sh("firewall-cmd --reload");
         awaitHealth();

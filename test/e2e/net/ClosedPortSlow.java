@@ -52,6 +52,8 @@ class ClosedPortSlow extends ClosedPortHosts {
         Lab.await("it is no problem", () -> lab.status().contains("5080/tcp")
                 && lab.status().contains("no problems"));
         assertEquals("", cluster.node(0).swarm("status", "--check").ok().err());
+        assertEquals("", lab.docker("node inspect -f {{.Status.Message}} " + cluster.id(1)).ok()
+                .text());
         assertEquals("[]", TrafficLab.failures(knocks));
         net.sh(1, "iptables -I INPUT -p tcp --dport 5080 -j ACCEPT");
         awaitPage("host", lab.client, "10.77.0.2:5080");

@@ -165,7 +165,8 @@ class PortsSlow extends PortHosts {
         Lab.await("the rules are gone", () -> !net.sh(0, "iptables-save -t nat").contains("8080"));
         assertEquals("", TrafficLab.seenAs(lab.client, "10.77.0.1:8080"));
         net.sh(0, "iptables -D DOCKER-USER 1");
-        Lab.await("the port opens", () -> !TrafficLab.seenAs(lab.client, "10.77.0.1:8080").isEmpty());
+        Lab.await("the port opens",
+                () -> !TrafficLab.seenAs(lab.client, "10.77.0.1:8080").isEmpty());
         Lab.await("the proxy answers", () ->
                 !TrafficLab.seenAs(net.on(0), "127.0.0.1:8080").isEmpty());
         connectByIpv6();

@@ -218,7 +218,8 @@ class MoveLossTest {
         String rule = "-A DOCKER-USER -p tcp -m tcp --dport 80 -j RETURN";
         create(old, "web", "", PORT.formatted("'PublishedPort':80"));
         mover.world.output = new Environment.Output(0,
-                "*filter\n-A FORWARD -j DOCKER-USER\n" + rule + "\n-A DOCKER-USER -j DROP\nCOMMIT\n");
+                "*filter\n-A FORWARD -j DOCKER-USER\n" + rule
+                        + "\n-A DOCKER-USER -j DROP\nCOMMIT\n");
         mover.export(old.ofDocker());
         assertSaid("allow the published ports", "-j DROP\" blocks published port 80/tcp");
     }

@@ -29,10 +29,8 @@ public final class NodeProblems {
             return List.of((node.left() ? Problem.Kind.NODE_LEFT : Problem.Kind.NODE_DOWN)
                     .about(node.id().inCommand(hostname), message).withSubject(hostname));
         }
-        if (message.isEmpty()) {
-            return List.of();
-        }
         return of(node.description(), node.status().state() == Node.State.UNKNOWN).stream()
+                .filter(found -> !message.isEmpty() || found.is(Problem.Kind.CLOSED_PORTS))
                 .map(found -> found.subject().isEmpty() ? found.withSubject(hostname) : found)
                 .toList();
     }
@@ -109,9 +107,11 @@ public final class NodeProblems {
     }
 
     /// Returns the status message of a node that has a session. Docker's clients show nothing
-    /// else, so the reports of the node's parts come with their remedies.
+    /// else, so the reports of the node's parts come with their remedies. Closed ports are no
+    /// fault, and are left out.
     public static String message(Node.Description description, boolean unstable) {
         return of(description, unstable).stream()
+                .filter(found -> !found.is(Problem.Kind.CLOSED_PORTS))
                 .map(found -> description.problems().contains(found) ? found.text() : found.cause())
                 .collect(Collectors.joining("; "));
     }

@@ -30,24 +30,17 @@ final class ClosingRules {
         this.sets = sets;
     }
 
-    /// Has a copy decide on the clients of a port.
-    void add(RouteTables.Port port, FilterChain copy) {
-        if (copy.mayDrop()) {
-            add(port.subnet().map(subnet -> "-d " + subnet + " ").orElse(""), port, copy);
+    /// Has a copy decide on those clients of a port that meet `match`.
+    void add(String match, RouteTables.Port port, FilterChain copy) {
+        if (!copy.mayDrop()) {
+            return;
         }
-    }
-
-    /// Has those clients of a port on one interface dropped that a copy does not accept.
-    void addStrictly(RouteTables.Port port, String link, FilterChain copy) {
-        add("-i " + link + " ", port, new FilterChain(copy.name(), true, copy.chains()));
-    }
-
-    private void add(String match, RouteTables.Port port, FilterChain copy) {
         UnaryOperator<String> names =
                 chain -> entry + "-" + Ruleset.digest(List.of(copy.name(), chain));
         String test = names.apply("-P " + copy.dropsRest());
-        rules.chain("mangle", entry + "-PORTS")
-                .add(match + "-p " + port.protocol() + " --dport " + port.number() + " -j " + test);
+        String address = port.subnet().map(subnet -> "-d " + subnet + " ").orElse("");
+        rules.chain("mangle", entry + "-PORTS").add(match + address + "-p " + port.protocol()
+                + " --dport " + port.number() + " -j " + test);
         List<String> chain = rules.chain("mangle", test);
         if (chain.isEmpty()) {
             chain.addAll(List.of(CLEAR, "-j " + names.apply(copy.name())));

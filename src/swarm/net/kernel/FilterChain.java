@@ -59,12 +59,8 @@ record FilterChain(String name, boolean dropsRest, Map<String, List<FilterRule>>
 
     /// Returns a rule, and those of all chains that it leads to.
     Stream<FilterRule> withTargets(FilterRule rule) {
-        List<FilterRule> all = new ArrayList<>(List.of(rule));
-        Map<String, List<FilterRule>> left = new TreeMap<>(chains);
-        for (int next = 0; next < all.size(); next++) {
-            Optional.ofNullable(left.remove(all.get(next).target())).ifPresent(all::addAll);
-        }
-        return all.stream();
+        return Stream.concat(Stream.of(rule),
+                chains.getOrDefault(rule.target(), List.of()).stream().flatMap(this::withTargets));
     }
 
     /// Returns the chain with only the rules for a client that has these traits.

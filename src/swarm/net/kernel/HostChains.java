@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 record HostChains(FilterChain user, FilterChain input, boolean entered,
         boolean translates, boolean inNftables) {
     static final String USER = "DOCKER-USER";
+    static final HostChains NONE = parse("");
 
     /// Reads the output of `iptables-save`.
     static HostChains parse(String saved) {

@@ -71,10 +71,10 @@ final class KernelNode {
 
     /// Stages the rules, with those of the published ports that are `bound`. A port is opened in
     /// the same write that closes it to the clients whom the operator's rules drop.
-    void stageRules(Pass pass, PortRules.Host host, Set<String> bound, ClosedPorts closed) {
+    void stageRules(Pass pass, PortRules.Host host, Set<String> bound, Ruleset closing) {
         ClosedPorts.stage(firewall, pass.tables(),
                 "published ports (they need none after `swarm update --port-forwarding proxy`)",
-                closed.ipv4(), before -> PortRules.of(pass.tables(), host, bound, before));
+                closing, before -> PortRules.of(pass.tables(), host, bound, before));
     }
 
     /// Writes the tunnel if the kernel has the rules: other nodes send to it as soon as it answers

@@ -1,5 +1,7 @@
 package swarm.net.kernel;
 
+import static java.util.function.Predicate.not;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,18 +18,27 @@ import swarm.runtime.Subprocess;
 ///
 /// Owned by one thread.
 final class NftCopies {
+    private static final String UNREADABLE = "cannot read the firewall";
+
     /// The copies of all daemons that the kernel has, as `inet NAME`.
     private final List<String> present = new ArrayList<>();
+    /// The copies that this daemon needs, by name. Each has the name of its original.
+    private final Map<String, NftTable> wanted = new TreeMap<>();
+    /// Why the last write has left a table without its copy; empty if each has one.
+    private Optional<Problem> problem = Optional.empty();
 
-    /// Returns the operator's tables that have an input chain that may drop. `ipv4` and `ipv6` tell which chains
-    /// iptables has listed.
+    /// Returns the operator's tables that have an input chain that may drop. The arguments are the
+    /// chains that iptables has listed.
     List<NftTable> read(HostChains ipv4, HostChains ipv6) throws IOException {
+        Subprocess.Result listed = Subprocess.find("nft").isEmpty() ? Subprocess.Result.NOTHING
+                : Command.run("", "nft", "list", "chains");
+        // A kernel with only the legacy iptables may lack nftables.
+        String chains = ipv4.inNftables() ? listed.orFail(UNREADABLE) : listed.output();
         Map<String, List<String>> inputs = new TreeMap<>();
         present.clear();
         String table = "";
         String chain = "";
-        for (String line : Subprocess.find("nft").isEmpty() ? List.<String>of()
-                : Command.run("", "nft", "list", "chains").output().lines().toList()) {
+        for (String line : chains.lines().toList()) {
             table = line.startsWith("table ") ? line.replaceAll("^table | \\{.*", "") : table;
             chain = line.startsWith("\tchain ") ? line.split(" ")[1] : chain;
             if (line.startsWith("table ") && table.contains(" SWARM-")) {
@@ -40,7 +51,7 @@ final class NftCopies {
         List<NftTable> tables = new ArrayList<>();
         for (String name : inputs.keySet()) {
             tables.add(NftTable.parse(name, Command.run("", "nft", "--stateless", "list table "
-                    + name).orFail("cannot read the firewall"), inputs.get(name)));
+                    + name).orFail(UNREADABLE), inputs.get(name)));
         }
         return tables.stream().filter(NftTable::mayDrop).toList();
     }
@@ -49,43 +60,44 @@ final class NftCopies {
         return chain.matches("ip6? filter INPUT") && listed.inNftables() && !listed.hidesInput();
     }
 
-    /// Returns the copies for some ports, by their names.
-    static Map<String, Copy> of(List<NftTable> tables, String entry, List<RouteTables.Port> ports,
-            PortRules.Host host) {
-        Map<String, Copy> copies = new TreeMap<>();
-        for (NftTable table : ports.isEmpty() ? List.<NftTable>of() : tables) {
-            String text = table.copy(ports, host);
-            copies.put(table.name().replace(" ", " " + entry + "-") + "-"
-                    + Ruleset.digest(List.of(text)), new Copy(table, text));
-        }
-        return copies;
+    /// Has the next write apply tables to the ports whose clients bypass the input chains.
+    void plan(List<NftTable> tables, String entry, List<OpenPort> open, PortRules.Host host) {
+        List<RouteTables.Port> ports = open.stream().filter(its -> its.way() != OpenPort.Way.PROXY)
+                .map(OpenPort::port).toList();
+        wanted.clear();
+        tables.stream().filter(_ -> !ports.isEmpty()).map(table -> table.copy(ports, host))
+                .forEach(copy -> wanted.put(copy.name().replace(" ", " " + entry + "-") + "-"
+                        + Ruleset.digest(List.of(copy.objects())), copy));
     }
 
-    record Copy(NftTable original, String objects) { }
-
-    /// Creates the copies that are missing, and then deletes the others that are `own`. Returns the
-    /// problem of a table that cannot be copied. Its old copy goes too: it may lock clients out.
-    Optional<Problem> write(Map<String, Copy> wanted, Predicate<String> own) throws IOException {
-        Optional<Problem> problem = Optional.empty();
-        for (String name : wanted.keySet().stream().filter(its -> !present.contains(its)).toList()) {
-            NftTable original = wanted.get(name).original();
-            Subprocess.Result done = !original.isCopyable()
-                    ? new Subprocess.Result(false, "", "it mixes rules of nft and of iptables")
-                    : Command.run("table " + name + " {\n" + wanted.get(name).objects() + "}\n",
-                            "nft", "--file", "-");
-            if (done.succeeded()) {
-                present.add(name);
-            } else {
-                problem = Optional.of(Problem.Kind.NETWORKS.of(done.failure("published ports do "
-                        + "not obey the table " + original.name() + ", which cannot be copied")
-                        .getMessage()).withRemedy("Change that rule, or see swarm-net(7)."));
+    /// Creates the copies that are missing, and then deletes the others that are `own`. An old copy
+    /// also goes if the new one is refused, because it may lock clients out.
+    void write(Predicate<String> own) throws IOException {
+        problem = Optional.empty();
+        for (String name : wanted.keySet()) {
+            if (!present.contains(name)) {
+                create(name, wanted.get(name));
             }
         }
-        for (String name : present.stream().filter(own.and(its -> !wanted.containsKey(its)))
-                .toList()) {
+        for (String name : present.stream().filter(own.and(not(wanted::containsKey))).toList()) {
             present.remove(name);
             Command.run("", "nft", "delete table " + name).orFail("cannot remove a firewall rule");
         }
+    }
+
+    private void create(String name, NftTable copy) throws IOException {
+        Subprocess.Result done = copy.isComplete()
+                ? Command.run("table " + name + " {\n" + copy.objects() + "}\n", "nft", "-f", "-")
+                : new Subprocess.Result(false, "", "it mixes rules of nft and of iptables");
+        if (done.succeeded()) {
+            present.add(name);
+        } else {
+            problem = Optional.of(Problem.Kind.NETWORKS.of(done.failure("published ports do not "
+                    + "obey the table " + copy.name() + ", which cannot be copied").getMessage()));
+        }
+    }
+
+    Optional<Problem> problem() {
         return problem;
     }
 }

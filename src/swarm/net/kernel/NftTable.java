@@ -2,6 +2,7 @@ package swarm.net.kernel;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -55,35 +56,37 @@ record NftTable(String name, String objects) {
         return DROPS.matcher(objects).find();
     }
 
-    /// Returns the notice that these rules decide. Only the kernel knows which ports they close.
-    Problem notice() {
-        return Problem.Kind.CLOSED_PORTS.of("the table " + name + " of nftables decides who reaches "
-                + "published ports").withRemedy("To open one, " + (name.equals("inet firewalld")
-                        ? "run `firewall-cmd --permanent --add-port=PORT/tcp; firewall-cmd --reload`"
-                        : "accept it in the input chain") + " there.");
+    /// Returns the notice for a table that closes all ports but some. Only the kernel knows which.
+    Optional<Problem> notice() {
+        boolean isFirewalld = name.equals("inet firewalld");
+        String remedy = !isFirewalld ? "accept it in the input chain"
+                : "run `firewall-cmd --permanent --add-port=PORT/tcp; firewall-cmd --reload`";
+        return Optional.of(Problem.Kind.CLOSED_PORTS.of("the table " + name + " closes each "
+                + "published port that it does not allow").withRemedy("To open one, " + remedy
+                + " there.")).filter(_ -> isFirewalld || objects.contains(" policy drop;"));
     }
 
-    /// Whether the kernel would get the rules that it has.
-    boolean isCopyable() {
+    /// Whether the text has all that the kernel tests.
+    boolean isComplete() {
         return !UNTRANSLATED.matcher(objects).find();
     }
 
-    /// Returns the objects of a table that applies these rules to the new connections of other
-    /// machines to some ports.
-    String copy(List<RouteTables.Port> ports, PortRules.Host host) {
+    /// Returns a table that applies these rules to other machines' new connections to some ports.
+    NftTable copy(List<RouteTables.Port> ports, PortRules.Host host) {
         List<String> gate = new ArrayList<>(List.of("chain swarm-gate {", "ct state != new accept",
                 "fib daddr type != local accept", link("-i lo") + "accept",
                 link("-i " + PortTunnel.DEVICE) + "accept"));
         host.outside().forEach(match -> gate.add(link(match) + "goto swarm-ports"));
         host.inside().forEach(match -> gate.add(link(match) + "accept"));
-        gate.addAll(List.of("goto swarm-ports", "}", "chain swarm-ports {"));
+        gate.add("goto swarm-ports\n}\nchain swarm-ports {");
         ports.stream().filter(port -> port.subnet().isEmpty() || !name.startsWith("ip6 "))
                 .forEach(port -> gate.add(port.subnet().map(its -> "ip daddr " + its + " ")
                         .orElse("") + port.protocol() + " dport " + port.number() + " return"));
-        return String.join("\n", gate) + "\naccept\n}\n" + REJECT.matcher(objects)
+        gate.add("accept\n}\n");
+        return new NftTable(name, String.join("\n", gate) + REJECT.matcher(objects)
                 .replaceAll(found -> found.group(1) == null ? "drop" : "$1")
                 .replaceAll(HOOK + "priority [^;]+;(.*)", "type filter hook prerouting priority "
-                        + PRIORITY + ";$1\njump swarm-gate");
+                        + PRIORITY + ";$1\njump swarm-gate"));
     }
 
     /// Translates a match of iptables for an interface.

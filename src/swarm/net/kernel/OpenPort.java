@@ -7,9 +7,7 @@ import swarm.core.model.IpAddress;
 import swarm.core.routes.RouteTables;
 
 /// A published port that other machines can reach on this node, and what takes its IPv4 clients.
-/// `target` is the container's port for mode host, and otherwise 0. `port` has no destinations,
-/// so that it does not change with the tasks.
-record OpenPort(RouteTables.Port port, Way way, long target) {
+record OpenPort(RouteTables.Port port, Way way) {
     enum Way {
         /// Our rules forward the clients, which bypass INPUT.
         KERNEL,
@@ -19,31 +17,34 @@ record OpenPort(RouteTables.Port port, Way way, long target) {
         ENGINE
     }
 
-    /// Returns the ports that the daemon has `bound`, and those of mode host.
+    /// Returns the ports that the daemon has `bound`, and those of mode host. The former have no
+    /// destinations, so that they do not change with the tasks.
     static List<OpenPort> all(RouteTables tables, Set<String> bound) {
         List<OpenPort> all = new ArrayList<>();
         tables.forwarding().stream().flatMap(forwarding -> forwarding.ports().stream())
-                .filter(port -> bound.contains(port.name()))
-                .forEach(port -> all.add(of(port, Way.KERNEL)));
-        tables.unforwarded().proxied().stream().filter(port -> bound.contains(port.name()))
-                .forEach(port -> all.add(of(port, Way.PROXY)));
-        tables.unforwarded().onHost().forEach(port -> all.add(of(port, Way.ENGINE)));
-        all.removeIf(open -> open.port.subnet()
-                .filter(subnet -> IpAddress.isLoopback(subnet.address(0))).isPresent());
-        return all;
+                .forEach(port -> all.add(new OpenPort(new RouteTables.Port(port.number(),
+                        port.protocol(), port.subnet(), List.of()), Way.KERNEL)));
+        tables.unforwarded().proxied().forEach(port -> all.add(new OpenPort(port, Way.PROXY)));
+        all.removeIf(open -> !bound.contains(open.port.name()));
+        tables.unforwarded().onHost().forEach(port -> all.add(new OpenPort(port, Way.ENGINE)));
+        return all.stream().filter(open -> isReachable(open.port)).toList();
     }
 
-    private static OpenPort of(RouteTables.Port port, Way way) {
-        return new OpenPort(
-                new RouteTables.Port(port.number(), port.protocol(), port.subnet(), List.of()), way,
-                way == Way.ENGINE ? port.destinations().getFirst().port() : 0);
+    /// Whether a port is open on more than loopback.
+    static boolean isReachable(RouteTables.Port port) {
+        return port.subnet().filter(subnet -> IpAddress.isLoopback(subnet.address(0))).isEmpty();
+    }
+
+    /// A port with a subnet is not open over IPv6.
+    boolean hasIpv6() {
+        return port.subnet().isEmpty();
     }
 
     /// Returns a client's first packet as DOCKER-USER would see it in Docker's swarm. The address
     /// of a container in mode host is unknown, so no rule for a destination matches it.
     FirstPacket inDocker(PortPath.Link link) {
         FirstPacket packet = PortPath.inDocker(port, link);
-        return way != Way.ENGINE ? packet
-                : packet.towards(new FirstPacket.Destination("docker0", "0.0.0.0", target));
+        return way != Way.ENGINE ? packet : packet.towards(new FirstPacket.Destination("docker0",
+                "0.0.0.0", port.destinations().getFirst().port()));
     }
 }

@@ -1,6 +1,7 @@
 package swarm.net.kernel;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,17 +23,26 @@ import swarm.net.kernel.RuleCopy.Origin;
 /// A port that is closed to strangers over IPv4 is open over IPv6 only to the clients that INPUT of
 /// ip6tables accepts by a rule. Many firewalls are written only for IPv4.
 final class PortGuard {
+    final UserRules userRules;
     private final Family ipv4;
     private final Family ipv6;
     private final Map<String, String> sets;
     private final FilterChain userForStranger;
+    private final boolean userHasEffect;
 
     private record Family(HostChains chains, ChainCopy user, ChainCopy input) {
         Family(HostChains chains, Origin input, Map<String, String> sets) {
             this(chains, new ChainCopy(chains.user(), Origin.USER, sets), new ChainCopy(
-                    chains.hidesInput() ? FilterChain.parse("INPUT", List.of()) : chains.input(),
-                    input, sets));
+                    chains.hidesInput() ? HostChains.NONE.input() : chains.input(), input, sets));
         }
+    }
+
+    /// The rules to write, the first rule that a port needs and that cannot be copied, and the
+    /// notice of the ports that are closed to strangers.
+    record Verdict(Ruleset ipv4, Ruleset ipv6, Optional<Problem> uncopied,
+            Optional<Problem> closed) {
+        static final Verdict NONE =
+                new Verdict(new Ruleset(), new Ruleset(), Optional.empty(), Optional.empty());
     }
 
     /// `sets` has the names of our copies of ipsets, by those of the originals.
@@ -41,48 +51,56 @@ final class PortGuard {
         this.ipv6 = new Family(ipv6, ipv6.translates() ? Origin.INPUT : Origin.INPUT_AGAIN, sets);
         this.sets = sets;
         this.userForStranger = ipv4.user().forStranger();
+        this.userHasEffect = ipv4.userHasEffect();
+        this.userRules = new UserRules(ipv4, this.ipv4.user().chain());
     }
 
-    UserRules userRules() {
-        return new UserRules(ipv4.chains(), ipv4.user().chain());
-    }
-
-    ClosingRules ipv4(String entry, List<OpenPort> ports) {
+    /// `entry` is the name of the first chain.
+    Verdict decide(String entry, List<OpenPort> ports, List<PortPath.Link> links,
+            PortRules.Host host) {
         ClosingRules rules = new ClosingRules(entry, sets);
-        boolean userHasEffect = ipv4.chains().userHasEffect();
+        ClosingRules rulesIpv6 = new ClosingRules(entry, sets);
+        Map<String, String> closed = new LinkedHashMap<>();
         for (OpenPort open : ports) {
-            if (open.way() == Way.PROXY || open.way() == Way.KERNEL && !userHasEffect) {
-                rules.add(open.port(), ipv4.user().chain());
+            addIpv4(open, rules);
+            if (open.hasIpv6()) {
+                addIpv6(open, links, rulesIpv6);
             }
-            if (open.way() != Way.PROXY) {
-                rules.add(open.port(), ipv4.input().chain());
-            }
+            links.forEach(link -> opening(open, link)
+                    .ifPresent(command -> closed.putIfAbsent(open.port().name(), command)));
         }
-        return rules;
+        Optional<Problem> uncopied = ports.stream().flatMap(open -> links.stream()
+                .flatMap(link -> uncopied(open, link).stream())).findFirst();
+        Optional<Problem> notice = closed.keySet().stream().findFirst().map(first ->
+                Problem.Kind.CLOSED_PORTS.of("the firewall closes " + UserRules.ports(
+                        List.copyOf(closed.keySet())) + " to unknown clients")
+                .withRemedy("To open " + first + ", run `" + closed.get(first) + "` there."));
+        return new Verdict(rules.finish(host), rulesIpv6.finish(host), uncopied, notice);
     }
 
-    /// A port with a subnet is not open over IPv6.
-    ClosingRules ipv6(String entry, List<OpenPort> ports, List<PortPath.Link> links) {
-        ClosingRules rules = new ClosingRules(entry, sets);
-        for (OpenPort open : ports.stream().filter(its -> its.port().subnet().isEmpty()).toList()) {
-            rules.add(open.port(), ipv6.user().chain());
-            if (open.way() == Way.ENGINE) {
-                rules.add(open.port(), ipv6.input().chain());
-            }
-            links.stream().filter(link -> closesOnlyIpv4(open, link)).map(PortPath.Link::name)
-                    .distinct().forEach(link ->
-                            rules.addStrictly(open.port(), link, ipv6.input().chain()));
+    private void addIpv4(OpenPort open, ClosingRules rules) {
+        if (open.way() == Way.PROXY || open.way() == Way.KERNEL && !userHasEffect) {
+            rules.add("", open.port(), ipv4.user().chain());
         }
-        return rules;
+        if (open.way() != Way.PROXY) {
+            rules.add("", open.port(), ipv4.input().chain());
+        }
     }
 
-    private boolean closesOnlyIpv4(OpenPort open, PortPath.Link link) {
-        return !opening(open, link).isEmpty() && !ipv6.chains().hidesInput()
-                && !ipv6.input().dropsStranger(open.inDocker(link).untranslated());
+    private void addIpv6(OpenPort open, List<PortPath.Link> links, ClosingRules rules) {
+        FilterChain input = ipv6.input().chain();
+        rules.add("", open.port(), ipv6.user().chain());
+        if (open.way() == Way.ENGINE) {
+            rules.add("", open.port(), input);
+        }
+        links.stream().filter(link -> opening(open, link).isPresent() && !ipv6.chains().hidesInput()
+                        && !ipv6.input().dropsStranger(open.inDocker(link).untranslated()))
+                .map(link -> "-i " + link.name() + " ").distinct().forEach(match -> rules.add(match,
+                        open.port(), new FilterChain(input.name(), true, input.chains())));
     }
 
-    /// Returns the commands that open a port to strangers on an interface; none if it is open.
-    List<String> opening(OpenPort open, PortPath.Link link) {
+    /// Returns the command that opens a port to strangers on an interface; empty if it is open.
+    private Optional<String> opening(OpenPort open, PortPath.Link link) {
         FirstPacket packet = open.inDocker(link);
         String protocol = " -p " + packet.protocol();
         List<String> commands = new ArrayList<>();
@@ -96,26 +114,21 @@ final class PortGuard {
             commands.add("iptables -I " + HostChains.USER + protocol
                     + " -m conntrack --ctorigdstport " + packet.originalPort() + " -j RETURN");
         }
-        return commands;
+        return commands.stream().reduce((one, other) -> one + "; " + other);
     }
 
-    /// Returns the problem of the first rule that a port needs, and that cannot be copied.
-    /// [UserRules] has those of DOCKER-USER for the ports that the kernel forwards.
-    Optional<Problem> problem(OpenPort open, PortPath.Link link) {
+    /// [UserRules] has the rules of DOCKER-USER for the ports that the kernel forwards.
+    private Optional<Problem> uncopied(OpenPort open, PortPath.Link link) {
         FirstPacket packet = open.inDocker(link);
-        boolean hasIpv6 = link.ipv6() && open.port().subnet().isEmpty();
+        boolean hasIpv6 = link.ipv6() && open.hasIpv6();
         boolean bypassesIpv6 = hasIpv6 && open.way() == Way.ENGINE && ipv6.chains().translates();
         Optional<FilterRule> found = (open.way() == Way.PROXY ? ipv4.user().uncopied(packet)
                 : ipv4.input().uncopied(packet.untranslated()))
                 .or(() -> ipv6.user().uncopied(packet).filter(_ -> hasIpv6))
                 .or(() -> ipv6.input().uncopied(packet.untranslated()).filter(_ -> bypassesIpv6));
-        return found.map(rule -> Problem.Kind.NETWORKS.of("the firewall rule "
-                + "\"" + rule + "\" cannot be copied, so published port " + open.port().name()
-                + " may be open to clients that the firewall turns away").withRemedy(remedy(rule)));
-    }
-
-    private static String remedy(FilterRule rule) {
-        return "Accept or drop that port in an earlier rule; see swarm-net(7)."
-                + (rule.match().contains("--match-set") ? " Sets need the package ipset." : "");
+        return found.map(rule -> Problem.Kind.NETWORKS.of("the firewall rule \"" + rule + "\" "
+                + "cannot be copied, so published port " + open.port().name() + " may be open to "
+                + "clients that the firewall turns away").withRemedy("Accept or drop that port in "
+                + "an earlier rule. A rule with a set needs the package ipset; see swarm-net(7)."));
     }
 }

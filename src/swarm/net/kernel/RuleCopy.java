@@ -21,8 +21,8 @@ record RuleCopy(boolean mayMatch, List<Option> conditions, boolean isComplete) {
     /// The conditions on a destination that are not decided for Docker's packet. A rule that names
     /// the swarm's devices or addresses was not written for it. One for 172.18.0.0/16 need not be:
     /// without `docker_gwbridge`, another network gets that subnet.
-    private static final Pattern NOT_FOR_DOCKER = Pattern.compile("-o (swarm|br-vx)"
-            + "|-d (240\\.|172\\.18\\.0\\.[02]/)|--match-set \\S+ .*dst|--dst-range|--ctrepl|--ctstatus"
+    private static final Pattern NOT_FOR_DOCKER = Pattern.compile("-o (swarm|br-vx)|--dst-range"
+            + "|-d (240\\.|172\\.18\\.0\\.[02]/)|--match-set \\S+ .*dst|--ctrepl|--ctstatus"
             + "|--physdev-(is-)?(out|bridged)|--dir out|--limit-iface-out");
 
     /// The chain that a rule is from.

@@ -23,17 +23,16 @@ final class SetCopies {
     /// The last result of [#refresh].
     private Map<String, String> wanted = new TreeMap<>();
 
-    /// Takes a listing of all rules, which may have the copies of an earlier daemon.
-    void onListed(String rules) {
-        if (rules.contains(" --match-set swarm-")) {
-            USED.matcher(rules).results().forEach(set -> copies.putIfAbsent(set.group(1), ""));
-        }
+    /// Takes a listing of all rules, which may have the copies of an earlier daemon. Returns it.
+    String onListed(String rules) {
+        USED.matcher(rules).results().forEach(set -> copies.putIfAbsent(set.group(1), ""));
+        return rules;
     }
 
     /// Gives the copies the members of their originals. Returns the names of the copies by those of
     /// the originals, without the sets that cannot be copied.
     Map<String, String> refresh(List<String> originals) throws IOException {
-        Map<String, String> names = new TreeMap<>();
+        wanted = new TreeMap<>();
         for (String original : Subprocess.find("ipset").isEmpty() ? List.<String>of() : originals) {
             String saved = Command.run("", "ipset", "save", original).output();
             String creation = saved.lines().findFirst().orElse("");
@@ -45,11 +44,10 @@ final class SetCopies {
             if (isCopyable && (saved.equals(copies.get(copy)) && exists(copy)
                     || replace(copy, creation, saved))) {
                 copies.put(copy, saved);
-                names.put(original, copy);
+                wanted.put(original, copy);
             }
         }
-        wanted = names;
-        return names;
+        return wanted;
     }
 
     /// `ipset destroy` without a name also destroys a copy, if a reload has removed our rules.

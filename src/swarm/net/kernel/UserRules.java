@@ -52,8 +52,8 @@ public final class UserRules {
         this.otherNode = user.forClient(List.of(OTHER_NODE));
         this.clients = Stream.concat(Stream.of(List.<Option>of()), user.rules()
                 .filter(rule -> !rule.isBypass()).map(FilterRule::traits)).distinct()
-                .limit(CLIENTS_MAX).map(traits -> new Client(user.forClient(traits),
-                        user.forClient(Stream.concat(traits.stream(), Stream.of(FORWARDED)).toList()),
+                .limit(CLIENTS_MAX).map(traits -> new Client(user.forClient(traits), user.forClient(
+                        Stream.concat(traits.stream(), Stream.of(FORWARDED)).toList()),
                         copy.forClient(traits))).toList();
     }
 
@@ -66,7 +66,7 @@ public final class UserRules {
         String link = chains.user().rules().flatMap(rule -> rule.conditions().stream())
                 .filter(option -> option.name().equals("-i") && !option.negated())
                 .map(Option::value).filter(Interfaces::isOutward).findFirst().orElse("eth0");
-        return new PortGuard(chains, HostChains.parse(""), sets).userRules()
+        return new PortGuard(chains, HostChains.NONE, sets).userRules
                 .problem(ports.stream().map(port -> PortPath.remote(port, link)).toList())
                 .map(Problem::text).orElse("");
     }
@@ -76,7 +76,7 @@ public final class UserRules {
         if (!paths.equals(checked)) {
             checked = paths;
             Map<String, Problem> faults = new LinkedHashMap<>();
-            paths.forEach(path -> fault(path).ifPresent(its -> faults.putIfAbsent(path.port(), its)));
+            paths.forEach(at -> fault(at).ifPresent(found -> faults.putIfAbsent(at.port(), found)));
             problem = faults.values().stream().findFirst().map(first -> first.withCause(
                     first.cause() + " " + ports(faults.keySet().stream()
                             .filter(port -> faults.get(port).equals(first)).toList())));
@@ -100,8 +100,8 @@ public final class UserRules {
                 .filter(_ -> !client.copy().drops(path.inDocker()))
                 .filter(_ -> !entered || !path.forwarded().stream().allMatch(client.real()::drops))
                 .map(rule -> fault(rule, "cannot be copied, and does not close", entered
-                        ? "Put it first, with `-m conntrack --ctorigdstport` for the port; see "
-                                + "swarm-net(7)." : run("iptables -I FORWARD -j " + HostChains.USER)));
+                        ? "Put it first, and name the port with `-m conntrack --ctorigdstport`."
+                        : run("iptables -I FORWARD -j " + HostChains.USER)));
     }
 
     /// Unlike in Docker's swarm, a packet passes DOCKER-USER again on the node of its task.

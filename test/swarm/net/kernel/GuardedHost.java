@@ -39,7 +39,8 @@ final class GuardedHost {
                 peer name eth0 address 02:00:00:00:00:02 netns task
             address '' eth0 1 1; address '' docker0 2 1; address '-n task' eth0 2 2
             for n in 2 3 4; do
-                address '-n lan' eth0 1 $n; ip neigh add fd00:1::$n lladdr 02:00:00:00:00:02 dev eth0
+                address '-n lan' eth0 1 $n
+                ip neigh add fd00:1::$n lladdr 02:00:00:00:00:02 dev eth0
             done
             ip neigh add fd00:2::2 lladdr 02:00:00:00:00:02 dev docker0
             ip -n lan neigh add fd00:1::1 lladdr 02:00:00:00:00:01 dev eth0

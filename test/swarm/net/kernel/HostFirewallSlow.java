@@ -104,7 +104,8 @@ class HostFirewallSlow {
 
     @Test void nothingIsWrittenWhileTheRulesAreUnchanged() throws IOException {
         String handles = "nft --stateless --handle list ruleset | md5sum";
-        List<String> sums = run(IPTABLES + NFTABLES, CHECK, handles, CHECK, RESTART, CHECK, handles);
+        List<String> sums =
+                run(IPTABLES + NFTABLES, CHECK, handles, CHECK, RESTART, CHECK, handles);
         assertEquals(List.of(sums.getFirst(), sums.getFirst()), sums);
     }
 
@@ -144,7 +145,8 @@ class HostFirewallSlow {
 
     @Test void tableThatCannotBeCopiedIsNamedAndLocksNobodyOut() throws IOException {
         List<String> lines = run(NFTABLES, CHECK,
-                "nft add rule inet wall input tcp dport 9 synproxy mss 1460 wscale 7", CHECK, "ask");
+                "nft add rule inet wall input tcp dport 9 synproxy mss 1460 wscale 7", CHECK,
+                "ask");
         assertTrue(lines.getFirst().startsWith("published ports do not obey the table inet wall"),
                 lines.toString());
         assertEquals(ALL, lines.getLast());

@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
 import swarm.net.kernel.OpenPort.Way;
@@ -27,8 +29,8 @@ class PortGuardTest {
     private static final String MARKED = "-m mark --mark 0x1";
 
     private static OpenPort port(long number, Way way) {
-        return new OpenPort(new RouteTables.Port(number, "tcp", Optional.empty(), List.of()), way,
-                80);
+        return new OpenPort(new RouteTables.Port(number, "tcp", Optional.empty(),
+                List.of(new RouteTables.Destination(new NodeId("n1"), 80, Optional.empty()))), way);
     }
 
     private static PortGuard guard(String ipv4, String ipv6) {
@@ -37,25 +39,30 @@ class PortGuardTest {
                 HostChains.parse("*filter\n" + ipv6 + "\nCOMMIT\n"), Map.of("friends", "swarm-1"));
     }
 
-    private static String text(ClosingRules rules) {
-        return rules.finish(HOST).changes(new Ruleset(), 1)
-                .replaceAll("-m comment --comment \\w+ ", "");
+    private static PortGuard.Verdict decide(String ipv4, String ipv6, Way way) {
+        return guard(ipv4, ipv6).decide("C", List.of(port(8_080, way)), List.of(LINK), HOST);
+    }
+
+    private static String text(Ruleset rules) {
+        return rules.changes(new Ruleset(), 1).replaceAll("-m comment --comment \\w+ ", "");
     }
 
     private static String written(String rules, Way way) {
-        return text(guard(rules, "").ipv4("C", List.of(port(8_080, way))));
+        return text(decide(rules, "", way).ipv4());
     }
 
     private static String writtenIpv6(String ipv4, String ipv6, Way way) {
-        return text(guard(ipv4, ipv6).ipv6("C", List.of(port(8_080, way)), List.of(LINK)));
+        return text(decide(ipv4, ipv6, way).ipv6());
     }
 
-    private static List<String> opening(String rules) {
-        return guard(rules, "").opening(port(8_080, Way.KERNEL), LINK);
+    /// Returns the commands that the status offers to open port 8080; none if it is open.
+    static List<String> opening(String rules) {
+        return decide(rules, "", Way.KERNEL).closed().stream()
+                .flatMap(notice -> Stream.of(notice.remedy().split("`")[1].split("; "))).toList();
     }
 
     private static String problem(String rules, Way way) {
-        return guard(rules, "").problem(port(8_080, way), LINK).map(Problem::cause).orElse("");
+        return decide(rules, "", way).uncopied().map(Problem::cause).orElse("");
     }
 
     @Test void rulesOnlyDropAndSpareTheHostItsContainersAndTheTunnel() {
@@ -88,7 +95,8 @@ class PortGuardTest {
                 .collect(Collectors.joining()) + "-A INPUT -j bans";
         List<OpenPort> ports =
                 LongStream.range(9_000, 9_100).mapToObj(its -> port(its, Way.KERNEL)).toList();
-        long lines = text(guard(bans, "").ipv4("C", ports)).lines().count();
+        long lines =
+                text(guard(bans, "").decide("C", ports, List.of(), HOST).ipv4()).lines().count();
         assertTrue(1_100 < lines && lines < 1_130, lines + " lines");
     }
 

@@ -34,11 +34,11 @@ class UserRulesTest {
 
     private static PortGuard guard(String rules) {
         return new PortGuard(HostChains.parse("*filter\n" + rules + "\nCOMMIT\n"),
-                HostChains.parse(""), Map.of());
+                HostChains.NONE, Map.of());
     }
 
     private static String problem(String rules) {
-        return guard(rules).userRules().problem(List.of(path(443), path(8_080)))
+        return guard(rules).userRules.problem(List.of(path(443), path(8_080)))
                 .map(Problem::text).orElse("");
     }
 
@@ -65,8 +65,8 @@ class UserRulesTest {
 
     @Test void ruleThatNeitherWorksNorCanBeCopiedIsNamed() {
         assertEquals("the firewall rule \"" + DENY + "\" cannot be copied, and does not close "
-                + "published port 8080/tcp. Put it first, with `-m conntrack --ctorigdstport` for "
-                + "the port; see swarm-net(7).", problem(ENTERED + MARKED + DENY));
+                + "published port 8080/tcp. Put it first, and name the port with `-m conntrack "
+                + "--ctorigdstport`.", problem(ENTERED + MARKED + DENY));
         assertEquals("", problem(ENTERED + DENY.replace("tcp --dport", "conntrack --ctorigdstport")
                 + "\n" + MARKED + DENY));
         assertEquals("iptables -I FORWARD -j DOCKER-USER", command(MARKED + DENY));
@@ -77,9 +77,7 @@ class UserRulesTest {
                 + "eth0 -j DROP\" blocks published port 443/tcp, 8080/tcp. Run `iptables -I"));
         String corrected = corrected(ENTERED + ALLOW_LIST);
         assertEquals("", problem(corrected));
-        OpenPort port = new OpenPort(new RouteTables.Port(443, "tcp", Optional.empty(), List.of()),
-                OpenPort.Way.KERNEL, 0);
-        assertEquals(1, guard(corrected).opening(port, new PortPath.Link("eth0", "", false)).size(),
+        assertEquals(1, PortGuardTest.opening(corrected).size(),
                 "the port is still closed to strangers");
     }
 
@@ -95,12 +93,10 @@ class UserRulesTest {
     }
 
     @Test void originalProtocolAndAddressAreComparedWithThoseOfThePort() {
-        OpenPort port = new OpenPort(new RouteTables.Port(80, "tcp", Optional.empty(), List.of()),
-                OpenPort.Way.KERNEL, 0);
         assertEquals(List.of(1, 0, 1, 0), Stream.of("--ctproto 6", "--ctproto 17",
                 "--ctorigdst 10.77.0.1", "--ctorigdst 10.77.0.99")
-                .map(match -> guard("-A DOCKER-USER -m conntrack " + match + " -j DROP")
-                        .opening(port, new PortPath.Link("eth0", "10.77.0.1", false)).size())
+                .map(match -> PortGuardTest.opening(
+                        "-A DOCKER-USER -m conntrack " + match + " -j DROP").size())
                 .toList());
     }
 
