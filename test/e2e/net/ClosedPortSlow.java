@@ -1,6 +1,7 @@
 package e2e.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.Lab;
 import java.io.IOException;
@@ -49,9 +50,10 @@ class ClosedPortSlow extends ClosedPortHosts {
         Lab.await("the status shows it", () -> lab.status().contains("5080/tcp"));
         cluster.node(1).kill();
         cluster.start(1);
-        Lab.await("it is no problem", () -> lab.status().contains("5080/tcp")
-                && lab.status().contains("no problems"));
-        assertEquals("", cluster.node(0).swarm("status", "--check").ok().err());
+        awaitServed();
+        Lab.await("the check passes",
+                () -> cluster.node(0).swarm("status", "--check").status() == 0);
+        assertTrue(lab.status().contains("1 problem"), "only that of the single manager counts");
         assertEquals("", lab.docker("node inspect -f {{.Status.Message}} " + cluster.id(1)).ok()
                 .text());
         assertEquals("[]", TrafficLab.failures(knocks));

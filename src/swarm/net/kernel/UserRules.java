@@ -32,7 +32,7 @@ public final class UserRules {
     private static final String FOR_TUNNEL = INSERT + "-i " + PortTunnel.DEVICE;
     /// More than a written list has. A program may ban thousands, all with the same kind of rule.
     private static final int CLIENTS_MAX = 32;
-    private static final int NAMED_MAX = 3;
+    private static final int NAMED_MAX = 20;
     /// The source that another node gives to its own connections and those of its containers.
     private static final Option OTHER_NODE = new Option(false, "-s", Peer.PAIRS.toString());
 
