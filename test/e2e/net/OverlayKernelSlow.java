@@ -266,12 +266,12 @@ class OverlayKernelSlow extends KernelBridges {
     /// Each write is a batch with `-force`, or a restore. Another pass may run beside the check, so
     /// the count has to be right only once.
     private void assertCheckOnlyLists(Path trace) throws IOException {
-        Lab.await("a check starts six programs", () -> {
+        Lab.await("a check starts seven programs of ip and iptables", () -> {
             List<String> programs = StartedPrograms.during(trace, this::check);
             assertEquals(List.of(), programs.stream()
                     .filter(start -> start.matches(".*(-force|-restore).*")).toList());
             return programs.stream().filter(start -> start.matches(".*/(ip|bridge).*"))
-                    .count() == 6;
+                    .count() == 7;
         });
     }
 
