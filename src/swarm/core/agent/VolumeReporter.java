@@ -35,8 +35,6 @@ final class VolumeReporter {
     private boolean changed = true;
     /// The earliest time of the next list, in monotonic ms; NEVER while one is in progress.
     private long notBefore = Long.MIN_VALUE;
-    /// When to delete the volumes that a container still had; NEVER if there are none.
-    private long retryAt = NEVER;
     /// Why the last list could not be reported; empty if it could.
     private String problem = "";
     /// The leader's last order about the notes.
@@ -78,6 +76,11 @@ final class VolumeReporter {
         changed = true;
     }
 
+    /// An obsolete volume can be deleted only after its containers.
+    void onContainerRemoved() {
+        changed |= !order.obsolete().isEmpty();
+    }
+
     /// Notes a new link or session, on which the list must be sent again.
     void resend() {
         unsent = true;
@@ -89,7 +92,6 @@ final class VolumeReporter {
             return Optional.empty();
         }
         changed = false;
-        retryAt = NEVER;
         notBefore = NEVER;
         return Optional.of(new EngineCall.ListVolumes(order.wanted(), order.obsolete()));
     }
@@ -107,9 +109,6 @@ final class VolumeReporter {
             case EngineAnswer.Volumes(var listed) when listed.size() > VOLUMES_MAX ->
                 problem = "its engine has more than " + VOLUMES_MAX + " named volumes";
             case EngineAnswer.Volumes(var listed) -> {
-                if (order.obsolete().stream().anyMatch(listed::containsKey)) {
-                    retryAt = now + RETRY_MS;
-                }
                 unsent |= !volumes.equals(Optional.of(listed));
                 volumes = Optional.of(listed);
             }
@@ -139,6 +138,6 @@ final class VolumeReporter {
     }
 
     long deadline() {
-        return changed ? notBefore : retryAt;
+        return changed ? notBefore : NEVER;
     }
 }
