@@ -59,7 +59,7 @@ final class MoveCommand {
             try {
                 move(context, move.name(), to);
             } catch (CommandException failed) {
-                context.environment.printError(failed.error + "\n");
+                context.environment.printError(failed.getMessage() + "\n");
                 left.add(move);
             }
         }
@@ -71,7 +71,7 @@ final class MoveCommand {
                     + ". Mend the causes, and repeat the command");
         }
         if (moves.isEmpty()) {
-            context.environment.printError("No service has data on " + from + ".\n");
+            context.environment.printError("No replicated service has data on " + from + ".\n");
         }
     }
 

@@ -136,6 +136,28 @@ class VolumeCopySoak {
         assertEquals(Files.readString(to.resolve("b")), Files.readString(from.resolve("b")));
     }
 
+    @Test void emptyPathGetsItsOwner() throws IOException {
+        String path = cluster.node(0).dir() + "/owned-{{.Node.ID}}";
+        for (int node = 1; node <= 2; node++) {
+            Files.createDirectories(Path.of(path.replace("{{.Node.ID}}", cluster.id(node))));
+        }
+        create("owned", " --mount type=bind,dst=/b,src=" + path, "echo one >a; chown 999 /b");
+        move("", "owned", 2).ok();
+        assertEquals("999", inside(2, "owned", "stat -c %u /b"));
+    }
+
+    @Test void pathBehindALinkInAnotherPathRefusesTheMove() throws IOException {
+        String path = cluster.node(0).dir() + "/linked-{{.Node.ID}}/app";
+        Path from = Files.createDirectories(Path.of(path.replace("{{.Node.ID}}", cluster.id(1))));
+        Files.createSymbolicLink(from.resolve("data"),
+                Files.createDirectory(from.resolveSibling("disk")));
+        create("linked", " --mount type=bind,dst=/a,src=" + path + " --mount type=bind,dst=/b,src="
+                + path + "/data", "echo one >/b/b");
+        String refusal = move("", "linked", 2).err();
+        assertTrue(refusal.contains("a link may lead from " + from), refusal);
+        assertEquals("one", inside(1, "linked", "cat /b/b"));
+    }
+
     @Test void changeOfAVolumeThatWasCopiedAlreadyUndoesTheMove() throws IOException {
         create("z", " --mount src=early,dst=/e", "echo one >/e/a; head -c 9000000 /dev/urandom >a");
         cluster.net().sh(0, "tc qdisc add dev eth0 root tbf rate 1mbit burst 64k latency 100ms");

@@ -240,7 +240,8 @@ class MoveGroupTest {
         assertEquals("b b b a c", hosts("app", "cron", "db", "proxy", "far"));
         site.type("service update -d --constraint-rm node.hostname==a proxy");
         assertTrue(site.type("service move --from a b").endsWith("\nproxy.1\n"));
-        assertEquals("No service has data on a.\n", site.type("service move --from a b"));
+        assertEquals("No replicated service has data on a.\n",
+                site.type("service move --from a b"));
     }
 
     @Test void emptyingContinuesWithTheMoveInProgress() {
@@ -259,13 +260,55 @@ class MoveGroupTest {
 
     @Test void drainMovesASlotWithOnlyPathsIfTheTargetHasTheSameFiles() {
         site.createOn("a", "api", PATH + "/conf");
-        site.createOn("a", "kept", "--label swarm.data=pinned " + PATH + "/conf");
+        site.createOn("a", "kept", "--label swarm.data=pinned " + PATH + "/kept");
         leader.hasSameFiles = true;
         assertTrue(site.type("node update --availability drain a")
                 .contains("api.1 moves if another node has the same files"));
         assertEquals("", hosts("app") + hosts("kept"));
         assertTrue(hosts("api").matches("[bc]"), hosts("api"));
         assertTrue(fetching().copy().orElseThrow().onlyCompares());
+    }
+
+    @ParameterizedTest @ValueSource(strings = {"--mount src=queue,dst=/q",
+            "--label swarm.data=pinned", "--constraint node.hostname==a"})
+    void drainLeavesASlotWhosePartnerMustStay(String tie) {
+        site.createOn("a", "upload", PATH + "/spool");
+        site.createOn("a", "worker", PATH + "/spool");
+        site.type("service update -d " + tie.replaceFirst(" ", "-add ") + " worker");
+        site.pass(30);
+        leader.hasSameFiles = true;
+        site.type("node update --availability drain a");
+        site.type("node update --availability active a");
+        assertEquals("a a", hosts("upload", "worker"));
+    }
+
+    @Test void drainComparesAllThatAGroupWritesOrReads() {
+        site.createOn("a", "upload", PATH + "/spool");
+        site.createOn("a", "worker", PATH + "/spool --mount type=bind,src=/log,dst=/l "
+                + "--mount type=bind,src=/films,dst=/m,ro");
+        leader.hasSameFiles = true;
+        site.type("node update --availability drain a");
+        assertTrue(hosts("upload", "worker").matches("b b|c c"), hosts("upload", "worker"));
+        assertEquals(List.of("/films", "/log", "/spool"), tasks("upload").getFirst().copy()
+                .orElseThrow().items().stream().map(FetchOrder.Item::to).toList());
+    }
+
+    @Test void readerOfTheParentMovesAlongIfItHasAHome() {
+        site.createOn("a", "web", "--mount src=cache,dst=/c " + PATH + "/srv,ro");
+        site.type("service move app.1 b");
+        assertEquals("b b", hosts("app", "web"));
+    }
+
+    @Test void emptyingNamesTheCauseOfAMoveThatWasUndone() {
+        site.swarm.agents = () -> { };
+        site.swarm.before = _ -> {
+            leader.pass(1_000);
+            tasks("app").stream().filter(task -> task.copy().isPresent()).forEach(task ->
+                    report(task, TaskStatus.of(leader.wallClock(), TaskState.REJECTED, "")
+                            .withErr("no space")));
+        };
+        String result = site.attempt("service move --from a b");
+        assertTrue(result.contains("no space"), result);
     }
 
     @Test void hostIsEmptiedWhileItsDrainStillCompares() {

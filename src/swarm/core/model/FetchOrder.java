@@ -61,7 +61,7 @@ public record FetchOrder(String source, List<Item> volumes, List<Mount> places,
     }
 
     public FetchOrder comparingOnly() {
-        return new FetchOrder(source, volumes, places, List.of(), true);
+        return new FetchOrder(source, volumes, places, readPaths, true);
     }
 
     public boolean isEmpty() {

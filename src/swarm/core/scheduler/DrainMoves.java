@@ -2,10 +2,13 @@ package swarm.core.scheduler;
 
 import static swarm.runtime.Deadline.NEVER;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.stream.Stream;
 import swarm.core.model.FetchOrder;
 import swarm.core.model.Mount;
 import swarm.core.model.Node;
@@ -27,6 +30,7 @@ import swarm.json.Since;
 
 /// Tries to move the slots of a drained node that have only paths. Many of them only read their
 /// settings there, which all hosts have. The move takes place if its target has the same files.
+/// Slots that share a path compare the paths of all of them, so that all move or none does.
 ///
 /// A slot has one attempt for each drain. The undone move stays until the node is active again.
 public final class DrainMoves implements ControlLoop {
@@ -78,8 +82,15 @@ public final class DrainMoves implements ControlLoop {
                 new SlotRelocation(slot).begin(node, Optional.of(SlotRoles.Check.SAME_FILES)));
     }
 
-    /// Returns whether a drain tries to move a slot. A label says what its user wants instead.
+    /// Returns whether a drain tries to move a slot.
     public static boolean isTried(SlotState slot) {
+        return mayLeave(slot) && slot.view().node(slot.record().node()).stream()
+                .flatMap(home -> MoveGroup.of(slot, home).partnersWithHome().stream())
+                .allMatch(DrainMoves::mayLeave);
+    }
+
+    /// A label says what its user wants instead.
+    private static boolean mayLeave(SlotState slot) {
         Task next = slot.nextTask();
         boolean runsAgain = slot.isLive() && !slot.finished() && !slot.service().isJob()
                 && next.spec().restart().conditionOrAny() != RestartPolicy.Condition.NONE;
@@ -92,13 +103,17 @@ public final class DrainMoves implements ControlLoop {
     /// The slots of a group get the same node, unless the operator is moving them already.
     private static Optional<Node> target(MoveGroup group) {
         SlotState slot = group.members().getFirst();
-        MoveCheck check = new MoveCheck(slot);
-        List<Node> nodes = slot.view().nodes().stream()
-                .filter(node -> node.schedulable() && check.refusal(node).isEmpty()).toList();
-        boolean isMoved =
-                group.partners().stream().map(SlotRelocation::new).anyMatch(SlotRelocation::copies);
-        int hash = group.order().volumes().stream().map(FetchOrder.Item::from).toList().hashCode();
-        return nodes.isEmpty() || isMoved ? Optional.empty()
-                : Optional.of(nodes.get(Math.floorMod(hash, nodes.size())));
+        if (group.partners().stream().map(SlotRelocation::new).anyMatch(SlotRelocation::copies)) {
+            return Optional.empty();
+        }
+        List<MoveCheck> checks = Stream.concat(Stream.of(slot), group.partnersWithHome().stream())
+                .map(MoveCheck::new).toList();
+        List<Node> nodes =
+                new ArrayList<>(slot.view().nodes().stream().filter(Node::schedulable).toList());
+        Collections.rotate(nodes,
+                group.order().volumes().stream().map(FetchOrder.Item::from).toList().hashCode());
+        return nodes.stream()
+                .filter(node -> checks.stream().allMatch(check -> check.refusal(node).isEmpty()))
+                .findFirst();
     }
 }

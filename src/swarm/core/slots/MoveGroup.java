@@ -36,8 +36,11 @@ public record MoveGroup(Node home, Node target, List<SlotState> members) {
         }
 
         /// A service that also runs elsewhere evidently finds the files that it reads there too.
+        /// Only a slot with a home can follow a part of what it reads.
         private boolean needs(Mount own, String path) {
-            return own.writesOrNames(path) || own.reads(path) && runsOnOneNode();
+            boolean readsParent = hasHome(slot)
+                    && own.hostPath().filter(parent -> Mount.isIn(path, parent)).isPresent();
+            return own.writesOrNames(path) || (own.reads(path) || readsParent) && runsOnOneNode();
         }
 
         private boolean runsOnOneNode() {
@@ -46,13 +49,9 @@ public record MoveGroup(Node home, Node target, List<SlotState> members) {
         }
     }
 
-    public static MoveGroup alone(SlotState slot, Node target) {
-        return new MoveGroup(slot.view().node(slot.record().node()).orElseThrow(), target,
-                List.of(slot));
-    }
-
     public static MoveGroup of(SlotState slot, Node target) {
-        MoveGroup first = alone(slot, target);
+        MoveGroup first = new MoveGroup(slot.view().node(slot.record().node()).orElseThrow(),
+                target, List.of(slot));
         List<User> others = new ArrayList<>(slotsOn(first.home, slot.view()).stream()
                 .filter(other -> !other.slot().equals(slot.slot())).map(first::asUser).toList());
         List<User> found = new ArrayList<>(List.of(first.asUser(slot)));
@@ -130,7 +129,7 @@ public record MoveGroup(Node home, Node target, List<SlotState> members) {
         return members.subList(1, members.size());
     }
 
-    List<SlotState> partnersWithHome() {
+    public List<SlotState> partnersWithHome() {
         return partners().stream().filter(MoveGroup::hasHome).toList();
     }
 

@@ -3,6 +3,7 @@ package swarm.io.engine.docker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
 import java.util.Optional;
 import swarm.core.model.FetchOrder;
@@ -127,14 +128,16 @@ final class FetchedItem {
         copies.requireOwn(task, item.to());
     }
 
-    /// A path gets its files only when all of the move are whole.
+    /// A path gets its files only when all of the move are whole. An empty one gets its owner.
     private void receivePath(byte head, HttpClient.Parts tar, FileSurvey survey)
             throws IOException {
         if (head == VolumeFrames.ABSENT) {
             throw new IOException("that node lacks it, or runs an older version");
         }
         Path path = Path.of(item.to());
-        if (head == VolumeFrames.FILES || !Files.exists(path)) {
+        boolean isSpecial = Files.exists(path)
+                && Files.readAttributes(path, BasicFileAttributes.class).isOther();
+        if (head == VolumeFrames.FILES || !isSpecial) {
             requireVacant();
             StagedCopy copy = StagedCopy.of(path, task + "-" + copies.staged(task).size());
             copies.add(task, copy);

@@ -13,9 +13,11 @@ import swarm.json.Since;
 /// - `bytes`, `size`: what the files take on the disk, and what they take without holes.
 /// - `stamp`: differs after each change of them.
 /// - `idMap`: that of the source's engine, see [EngineFiles#idMap].
-/// - `parents`: the directories above them, the nearest first; none without direct access.
+/// - `realPath`: their place without links; empty without direct access.
+/// - `parents`: the directories above that, the nearest first.
 @Since(14)
-public record FileSurvey(long bytes, long size, long stamp, String idMap, List<Owner> parents) {
+public record FileSurvey(long bytes, long size, long stamp, String idMap, String realPath,
+        List<Owner> parents) {
     /// The survey of something that does not exist.
     static final FileSurvey NONE = of(0, 0, 0);
 
@@ -35,7 +37,7 @@ public record FileSurvey(long bytes, long size, long stamp, String idMap, List<O
     }
 
     static FileSurvey of(long bytes, long size, long stamp) {
-        return new FileSurvey(bytes, size, stamp, "", List.of());
+        return new FileSurvey(bytes, size, stamp, "", "", List.of());
     }
 
     /// Adds what direct access to the files at `top` tells.
@@ -44,6 +46,6 @@ public record FileSurvey(long bytes, long size, long stamp, String idMap, List<O
         for (Path up = top.getParent(); up != null; up = up.getParent()) {
             owners.add(Owner.of(up));
         }
-        return new FileSurvey(bytes, size, stamp, map, owners);
+        return new FileSurvey(bytes, size, stamp, map, top.toString(), owners);
     }
 }

@@ -13,7 +13,8 @@ import swarm.http.HttpReader;
 
 /// Turns an engine's tar file into a series of checksums of the names, the links and the contents.
 /// Engines sort the names, so the same files give the same series. Owners, modes and times do not
-/// count, nor does the `lost+found` of a new file system.
+/// count, nor does the `lost+found` of a new file system. But the owner of an empty top counts,
+/// because nothing else shows that it was prepared for its task.
 ///
 /// Source: POSIX pax, "ustar Interchange Format" and "pax Extended Header".
 final class TarChecksums {
@@ -21,6 +22,7 @@ final class TarChecksums {
     private static final int SERIES_BYTES = 1 << 20;
     private static final int BUFFER_BYTES = 1 << 16;
     /// The offsets of the fields of a header.
+    private static final int UID = 108;
     private static final int SIZE = 124;
     private static final int TYPE = 156;
     private static final int LINK = 157;
@@ -39,6 +41,7 @@ final class TarChecksums {
     private long left;
     /// The size that an extended header has given the next entry.
     private Optional<Long> nextSize = Optional.empty();
+    private String topOwner = "";
     private boolean ended;
 
     TarChecksums(InputStream tar) {
@@ -52,6 +55,9 @@ final class TarChecksums {
         }
         for (long taken = 0; taken < SERIES_BYTES && !ended; ) {
             taken += left > 0 ? takeContent() : takeHeader();
+        }
+        if (ended && entries == 1 && bytes == 0) {
+            add(topOwner);
         }
         byte[] checksum = SigningKey.digest("SHA-256", series.toByteArray());
         series.reset();
@@ -88,7 +94,9 @@ final class TarChecksums {
         size = nextSize.orElse(size);
         nextSize = Optional.empty();
         add(name + "\0" + text(TYPE, 1) + size + "\0" + text(LINK, TarHeader.NAME_BYTES));
-        entries++;
+        if (entries++ == 0) {
+            topOwner = text(UID, SIZE - UID);
+        }
         bytes += size;
         left = padded(size);
         return TarHeader.BLOCK_BYTES;

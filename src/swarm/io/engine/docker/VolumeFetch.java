@@ -161,16 +161,33 @@ final class VolumeFetch {
     private void sort(List<FetchedItem> vacant, List<FetchedItem> filled) throws IOException {
         for (FetchOrder.Item item : call.copy().items()) {
             FetchedItem own = new FetchedItem(item, task, files, copies);
-            if (vacant.stream().anyMatch(parent -> Mount.isIn(item.to(), parent.item.to()))) {
-                continue;
-            }
-            boolean isOnlyRead = call.copy().readPaths().contains(item);
-            if (!call.copy().onlyCompares() && own.isVacant() && own.canReceive()) {
+            Optional<FetchedItem> parent = vacant.stream()
+                    .filter(other -> Mount.isIn(item.to(), other.item.to())).findFirst();
+            if (parent.isPresent()) {
+                requireInside(own, parent.get());
+            } else if (!call.copy().onlyCompares() && own.isVacant() && own.canReceive()) {
                 reserveRoom(own);
                 vacant.add(own);
-            } else if (!isOnlyRead && item.stale()) {
+            } else if (mustBeSame(own)) {
                 filled.add(own);
             }
+        }
+    }
+
+    /// Files that are only read are used as they are, but a drain leaves none for an empty path.
+    private boolean mustBeSame(FetchedItem own) throws IOException {
+        return call.copy().readPaths().contains(own.item)
+                ? call.copy().onlyCompares() && own.isVacant() : own.item.stale();
+    }
+
+    /// The copy of a directory has the paths in it, unless a link leads from it to one of them.
+    private void requireInside(FetchedItem part, FetchedItem parent) throws IOException {
+        FileSurvey inner = survey(part, true);
+        String outer = survey(parent, true).realPath();
+        boolean isInside = !outer.isEmpty() && Mount.isIn(inner.realPath(), outer);
+        if (!isInside && !inner.equals(FileSurvey.NONE)) {
+            throw new IOException("a link may lead from " + parent.item.from() + " to the files of "
+                    + part.item.from() + "; mount the link's target instead, or copy both by hand");
         }
     }
 
@@ -193,7 +210,7 @@ final class VolumeFetch {
         List<String> other = new ArrayList<>();
         for (FetchedItem own : filled) {
             boolean isSame = pull(own, Optional.of(new FileQuery(FileQuery.Kind.CHECKSUMS, early)),
-                    frames -> frames.hasAnswer() && own.isSame(() -> {
+                    frames -> canCompare(own, frames) && own.isSame(() -> {
                         requireWanted();
                         return frames.next();
                     }, call.copy().onlyCompares())).orElse(false);
@@ -211,6 +228,15 @@ final class VolumeFetch {
                     + source() + " in " + String.join(" and ", other) + ", or they are too many"
                     : FetchOrder.oldCopy(other));
         }
+    }
+
+    // COMPAT(0.16.0): remove
+    private static boolean canCompare(FetchedItem own, VolumeFrames frames) throws IOException {
+        boolean hasAnswer = frames.hasAnswer();
+        if (!hasAnswer && own.item.isPath()) {
+            throw new IOException("that node or the leader runs an older version; upgrade it");
+        }
+        return hasAnswer;
     }
 
     private List<FileSurvey> surveys(List<FetchedItem> all) throws IOException {

@@ -30,6 +30,8 @@ import swarm.http.HttpClient;
 
 /// The files of a move on their way through the host's `tar`, and their checksums.
 class HostTarTest {
+    /// The offset of the last digit of the owner in a header.
+    private static final int UID_DIGIT = 114;
     private static final String TOP = VolumeHolder.TOP;
 
     @TempDir private Path dir;
@@ -182,6 +184,15 @@ class HostTarTest {
         List<String> own = checksums(tar("TOP/ TOP/a=1 TOP/l>a"));
         assertEquals(own, checksums(tar("TOP/ TOP/a=1 TOP/l>a TOP/lost+found/")));
         assertNotEquals(own, checksums(tar(other)));
+    }
+
+    @Test void ownerCountsOnlyIfTheTopIsEmpty() throws IOException {
+        for (String entries : List.of("TOP/", "TOP/ TOP/a=1")) {
+            byte[] ofOther = tar(entries);
+            ofOther[UID_DIGIT] = '7';
+            assertEquals(!entries.equals("TOP/"),
+                    checksums(tar(entries)).equals(checksums(ofOther)), entries);
+        }
     }
 
     @Test void longNamesCountAndTimesDoNot() throws IOException {
