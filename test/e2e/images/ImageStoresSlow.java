@@ -62,7 +62,7 @@ class ImageStoresSlow extends ImageStoreHosts {
         String status =
                 NODES.get(CLASSIC).swarm("status", "--check", "--format", "json").ok().out();
         assertTrue(status.contains("(and 2 more): a volume is mounted at /date, but none at the "
-                + "image's VOLUME /data,"), status);
+                + "image's VOLUME,"), status);
         assertTrue(status.contains("the engine warns: Published ports are discarded"), status);
         service(CLASSIC, "rm db");
     }

@@ -2,12 +2,15 @@ package swarm.core.agent;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import swarm.core.engine.EngineAnswer;
+import swarm.core.model.ImageVolume;
+import swarm.core.model.Mount;
 import swarm.core.model.Problem;
 
 /// Finds what the user should know about a container that was created without an error: the
-/// settings that its engine has dropped, and secrets that other containers can read.
-/// Departs: Docker reports none of them.
+/// settings that its engine has dropped, a volume that misses the image's data, and secrets that
+/// other containers can read. Departs: Docker reports none of them.
 final class ContainerWarnings {
     /// Part of the engine's warning on a host without the memory controller.
     private static final String NO_MEMORY_LIMIT = "does not support memory limit";
@@ -16,10 +19,11 @@ final class ContainerWarnings {
 
     private ContainerWarnings() { }
 
-    static List<Problem> of(EngineAnswer.Created created) {
+    static List<Problem> of(List<Mount> mounts, EngineAnswer.Created created) {
         List<Problem> warnings = new ArrayList<>();
         created.warnings().stream().filter(text -> !text.contains(NO_FORWARDING))
                 .forEach(text -> warnings.add(ofEngine(text)));
+        missedVolume(mounts, created.imageVolumes()).ifPresent(warnings::add);
         warnings.addAll(created.problems());
         return warnings;
     }
@@ -28,5 +32,21 @@ final class ContainerWarnings {
         Problem warning = Problem.Kind.ENGINE_WARNING.of("the engine warns: " + text);
         return !text.contains(NO_MEMORY_LIMIT) ? warning : warning.withRemedy("Boot that host "
                 + "with the kernel option cgroup_enable=memory, and replace its tasks.");
+    }
+
+    /// Returns a warning if the task has a named volume, and no VOLUME of its image is in a mount.
+    private static Optional<Problem> missedVolume(List<Mount> mounts, List<ImageVolume> declared) {
+        if (declared.isEmpty() || declared.contains(ImageVolume.MOUNTED)) {
+            return Optional.empty();
+        }
+        return mounts.stream().filter(ContainerWarnings::isDataVolume).findFirst()
+                .map(mount -> Problem.Kind.VOLUME_TARGET.of("a volume is mounted at "
+                        + mount.target() + ", but none at the image's VOLUME, whose files do not "
+                        + "follow the task to another node."));
+    }
+
+    private static boolean isDataVolume(Mount mount) {
+        return mount.type().equals(Optional.of(Mount.Type.VOLUME))
+                && mount.dataSource().isPresent();
     }
 }
