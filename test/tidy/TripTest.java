@@ -1,6 +1,7 @@
 package tidy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,23 +11,22 @@ import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.Utf8Entry;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import run.TestPaths;
 
-/// The tables of calls in src/README.md match the code. Each
-/// line `a.B.c` → `d.E.f` names two existing methods, and the class of the first calls the second,
-/// directly or in a lambda. The method `new` is a constructor.
+/// The tables of calls in src/README.md match the code. Each line that begins with two links
+/// `[B.c](swarm/a/B.java)` and an arrow between them names two existing methods, and the class of
+/// the first calls the second, directly or in a lambda. The method `new` is a constructor.
 class TripTest {
-    private static final Pattern LINE = Pattern.compile(
-            "(?m)^\\| `([\\w.]+)\\.(\\w+)` → `([\\w.]+)\\.(\\w+)` \\|");
+    private static final String LINK = "\\[(\\w+)\\.(\\w+)]\\(swarm/([\\w/]+)\\.java\\)";
+    private static final Pattern LINE = Pattern.compile("\\| " + LINK + " → " + LINK + " \\|.*");
     private static final Path HERE = TestPaths.dir().getParent();
 
     /// The methods, calls and supertypes of a class and its nested classes.
@@ -38,38 +38,46 @@ class TripTest {
 
     @Test
     void eachLineNamesMethodsOfWhichOneCallsTheOther() throws IOException {
-        List<String> wrong = new ArrayList<>();
         Map<String, ClassMethods> classes = classes();
-        List<MatchResult> lines = LINE.matcher(Files.readString(HERE.resolve("src/README.md")))
-                .results().toList();
-        for (MatchResult line : lines) {
-            wrong.addAll(wrong(classes, line));
-        }
-        assertEquals(List.of(), wrong);
+        List<String> lines = Files.readAllLines(HERE.resolve("src/README.md")).stream()
+                .filter(line -> line.matches("\\|[^|]* → .*")).toList();
+        assertEquals(List.of(), lines.stream().filter(line -> !isRight(classes, line)).toList());
         assertTrue(lines.size() >= 30, "lines of the tables: " + lines.size());
     }
 
     @Test
     void wrongLinesAreFound() throws IOException {
         Map<String, ClassMethods> classes = classes();
+        String right = "| [Round.run](swarm/node/manager/Round.java) → "
+                + "[Manager.step](swarm/core/manager/Manager.java) | a write |";
+        assertTrue(isRight(classes, right));
         for (String[] planted : new String[][] {
-            {"core.raft.Raft.nothing", "core.raft.Log.append"},
-            {"core.raft.Nobody.step", "core.raft.Log.append"},
-            {"core.model.Ids.random", "core.raft.Raft.step"},
-            {"node.manager.Round.run", "core.manager.Manager.walk"}}) {
-            MatchResult line = LINE.matcher("| `" + planted[0] + "` → `" + planted[1] + "` |")
-                    .results().findFirst().orElseThrow();
-            assertEquals(1, wrong(classes, line).size(), planted[0]);
+            {"Round.run", "Round.nothing"},
+            {"Manager.step", "Manager.walk"},
+            {"node/manager/Round", "node/agent/Round"},
+            {"[Round.", "[Raft."},
+            {"Round.run](swarm/node/manager/Round", "Ids.random](swarm/core/model/Ids"},
+            {"[Round.run](swarm/node/manager/Round.java)", "`node.manager.Round.run`"}}) {
+            assertFalse(isRight(classes, right.replace(planted[0], planted[1])), planted[1]);
         }
     }
 
-    private static List<String> wrong(Map<String, ClassMethods> classes, MatchResult line) {
-        ClassMethods from = classes.getOrDefault(line.group(1), new ClassMethods());
-        ClassMethods to = classes.getOrDefault(line.group(3), new ClassMethods());
-        boolean calls = Stream.concat(Stream.of(line.group(3)), to.parents.stream())
-                .anyMatch(owner -> from.calls.contains(owner + "." + line.group(4)));
-        return from.methods.contains(line.group(2)) && to.methods.contains(line.group(4)) && calls
-                ? List.of() : List.of(line.group());
+    private static boolean isRight(Map<String, ClassMethods> classes, String text) {
+        Matcher line = LINE.matcher(text);
+        if (!line.matches() || !linksToItsClass(line, 1) || !linksToItsClass(line, 4)) {
+            return false;
+        }
+        String called = outer(line.group(6));
+        ClassMethods from = classes.getOrDefault(outer(line.group(3)), new ClassMethods());
+        ClassMethods to = classes.getOrDefault(called, new ClassMethods());
+        boolean calls = Stream.concat(Stream.of(called), to.parents.stream())
+                .anyMatch(owner -> from.calls.contains(owner + "." + line.group(5)));
+        return from.methods.contains(line.group(2)) && to.methods.contains(line.group(5)) && calls;
+    }
+
+    /// `group` is the first of the link's three groups: class, method and file.
+    private static boolean linksToItsClass(Matcher line, int group) {
+        return Path.of(line.group(group + 2)).endsWith(line.group(group));
     }
 
     private static Map<String, ClassMethods> classes() throws IOException {

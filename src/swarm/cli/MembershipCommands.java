@@ -48,7 +48,9 @@ final class MembershipCommands {
             flag("token", STRING, "What `swarm join-token` showed").sets("JoinToken"),
             flag("token-file", STRING, "File with the token, - for standard input"));
     static final List<Flag> LEAVE_FLAGS = List.of(
-            flag('f', "force", SWITCH, "Leave even if the swarm loses quorum"));
+            flag('f', "force", SWITCH,
+                    "Leave although this is a manager. That can cost the quorum; on the last "
+                            + "manager it deletes the swarm"));
     static final List<Flag> RESTORE_FLAGS = List.of(
             flag("advertise-addr", STRING, "Address or interface that others reach this node at"),
             flag("data-path-addr", STRING, "Address or interface for the traffic of containers"),

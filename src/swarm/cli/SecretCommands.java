@@ -44,12 +44,13 @@ final class SecretCommands {
                         "Keep what a file holds, or standard input, under a name",
                         context -> create(context, context.args, kind.path()), CREATE_FLAGS),
                 new Command("inspect", "NAME [NAME...]",
-                        "Show all about them, but for what a secret holds",
+                        group.equals("secret") ? "Show details of secrets, without their values"
+                                : "Show details of configs",
                         context -> kind.inspect(context, ""), ResourceCommands.INSPECT_FLAGS),
-                new Command("ls", "", "List them",
+                new Command("ls", "", "List " + group + "s",
                         context -> kind.list(context, kind.find(context, "").stream()
                         .map(found -> row(context, found)).toList()), ResourceCommands.LIST_FLAGS),
-                new Command("rm", "NAME [NAME...]", "Remove them", kind::remove));
+                new Command("rm", "NAME [NAME...]", "Remove " + group + "s", kind::remove));
     }
 
     private static Json.Obj row(CommandContext context, Json.Obj found) {

@@ -42,6 +42,12 @@ import swarm.cli.command.Flag;
 ///
 /// Source: the requests of Docker's own client for each of these flags.
 final class ServiceFlags {
+    private static final String PORT_FORMS = "8080:80[/udp], or published=8080,target=80 with "
+            + "the optional fields protocol=tcp|udp|sctp and mode=ingress|host";
+    private static final String MOUNT_FORM = "src=NAME|PATH,dst=PATH with the optional fields "
+            + "type=volume|bind|tmpfs, readonly, volume-driver=, volume-opt=, volume-label=, "
+            + "volume-subpath=, volume-nocopy, bind-propagation=, bind-recursive=, "
+            + "bind-create-src, tmpfs-size= and tmpfs-mode=";
     private static final String TASK = "TaskTemplate.";
     private static final String CONTAINER = TASK + "ContainerSpec.";
     private static final String GENERIC_RESOURCES =
@@ -159,9 +165,9 @@ final class ServiceFlags {
             both(flag("max-concurrent", UINT, "Tasks of a job at once, all if not given")),
             create(flag("mode", STRING,
                     "\"replicated\", \"global\", \"replicated-job\" or \"global-job\"")),
-            create(flag("mount", MOUNT, "Mount a volume, a directory or a tmpfs")
+            create(flag("mount", MOUNT, "Mount a volume, a directory or a tmpfs: " + MOUNT_FORM)
                     .adds(CONTAINER + "Mounts", "Target")),
-            update(flag("mount-add", MOUNT, "Add or change a mount")
+            update(flag("mount-add", MOUNT, "Add or change a mount: " + MOUNT_FORM)
                     .adds(CONTAINER + "Mounts", "Target")),
             update(flag("mount-rm", LIST, "Remove the mount at this path")
                     .removes(CONTAINER + "Mounts", "Target")),
@@ -181,10 +187,12 @@ final class ServiceFlags {
                     .removes(TASK + "Placement.Preferences")),
             update(flag("placement-pref-add", PREF, "Add a placement preference")
                     .adds(TASK + "Placement.Preferences")),
-            create(flag('p', "publish", PORT, "Publish a port").adds("EndpointSpec.Ports")),
+            create(flag('p', "publish", PORT, "Publish a port: " + PORT_FORMS)
+                    .adds("EndpointSpec.Ports")),
             update(flag("publish-rm", PORT, "Remove a published port")
                     .removes("EndpointSpec.Ports", "TargetPort", "Protocol", "PublishMode")),
-            update(flag("publish-add", PORT, "Publish a further port").adds("EndpointSpec.Ports")),
+            update(flag("publish-add", PORT, "Publish a further port: " + PORT_FORMS)
+                    .adds("EndpointSpec.Ports")),
             both(flag('q', "quiet", SWITCH, "Show no progress")),
             both(flag("read-only", SWITCH, "Mount the container's root read-only")
                     .sets(CONTAINER + "ReadOnly")),

@@ -58,8 +58,9 @@ final class SwarmCommands {
             flag("port-forwarding", STRING,
                     "\"kernel\" or \"proxy\": what forwards published ports")),
             SettingFlags.SETTINGS);
+    private static final String SEALED = "; it is encrypted with a passphrase from standard input";
     static final List<Command> COMMANDS = List.of(
-            new Command("backup", "FILE", "Write the whole state of the swarm to a sealed file",
+            new Command("backup", "FILE", "Write the whole state of the swarm to a file" + SEALED,
                     context -> BackupCommands.backup(context, context.args.first())),
             new Command("ca", "", "Show or replace the root certificate", SwarmCommands::ca,
                     CA_FLAGS),
@@ -68,9 +69,9 @@ final class SwarmCommands {
             new Command("daemon", "", "Run the daemon in the foreground", SwarmCommands::daemon,
                     DAEMON_FLAGS),
             new Command("export", "FILE",
-                    "Write what the swarm runs, with its secrets, to a sealed file",
+                    "Write what the swarm runs, with its secrets, to a file" + SEALED,
                     call -> Export.run(call.newest(call.environment), call.args.first())),
-            new Command("import", "FILE", "Create what an export has in this swarm",
+            new Command("import", "FILE", "Create what an export has in this swarm" + SEALED,
                     call -> Import.run(call.newest(call.environment), call.args.first()),
                     IMPORT_FLAGS),
             new Command("init", "", "Start a swarm on this node", MembershipCommands::init,
@@ -83,7 +84,8 @@ final class SwarmCommands {
                     JOIN_TOKEN_FLAGS),
             new Command("leave", "", "Leave the swarm", MembershipCommands::leave,
                     MembershipCommands.LEAVE_FLAGS),
-            new Command("restore", "FILE", "Continue a lost swarm on this node from a backup",
+            new Command("restore", "FILE",
+                    "Continue a lost swarm on this node from a backup" + SEALED,
                     MembershipCommands::restore, MembershipCommands.RESTORE_FLAGS),
             new Command("status", "", "Show the nodes, the services and what is wrong",
                     StatusCommand::run, StatusCommand.FLAGS),

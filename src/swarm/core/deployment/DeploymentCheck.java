@@ -21,7 +21,7 @@ import swarm.core.replies.Deployment.Stage;
 import swarm.core.replies.TaskError;
 
 /// Returns the [Deployment] of a service. The result follows from stored facts, so it does not
-/// depend on when the caller began to ask, or on the leader. Only [Workload], [Pause] and
+/// depend on when the caller began to ask, or on the leader. Only [Workload], [PausedUpdate] and
 /// [Monitoring] read the history.
 ///
 /// The update's status alone is not enough: a first deployment has none, an update gets it only
@@ -127,7 +127,7 @@ public final class DeploymentCheck {
 
     private boolean isPaused() {
         return service.updatePaused()
-                && !new Pause(service, workload, slots, now).isHarmless(desired());
+                && new PausedUpdate(service, workload, slots, now).isFailure(desired());
     }
 
     /// A job has no updater, so the status of its rollback never changes.

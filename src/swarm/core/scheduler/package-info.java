@@ -3,6 +3,7 @@
 ///
 /// Tasks are neither created nor moved here.
 ///
-/// Start with [swarm.core.scheduler.Scheduler].
+/// Start with [swarm.core.scheduler.Placer], which chooses the node. The control loop that calls
+/// it is [swarm.core.scheduler.Scheduler].
 /// Next: `core.dispatcher`.
 package swarm.core.scheduler;

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import swarm.core.api.ApiResponse;
-import swarm.core.api.ImageChoice;
 import swarm.core.model.ImageReference;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
@@ -70,7 +69,7 @@ public final class ImageForwarder {
         if (!needs(view, asker, name)) {
             return RpcReply.error(403, "no task of this node has the image " + name);
         }
-        Optional<ImageChoice.Candidate> latest = new LatestImage(streams, view).find(asker, name);
+        Optional<LatestImage.Candidate> latest = new LatestImage(streams, view).find(asker, name);
         if (latest.isEmpty()) {
             return RpcReply.error(404, "no manager has built or pulled " + name);
         }

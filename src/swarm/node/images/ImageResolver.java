@@ -10,6 +10,9 @@ import swarm.core.api.ApiException;
 import swarm.core.api.ApiRequest;
 import swarm.core.api.ApiResponse;
 import swarm.core.api.ImageChoice;
+import swarm.core.api.ImageUpdate;
+import swarm.core.api.LocalImage;
+import swarm.core.api.LocalImage.Build.Origin;
 import swarm.core.api.Lookup;
 import swarm.core.model.ImageReference;
 import swarm.core.model.NodeId;
@@ -26,7 +29,7 @@ import swarm.json.JsonException;
 /// the registry's. If no registry has the image and it was built here, it is the image's id.
 ///
 /// Clients ask for the digest when the user names an image. For an update this class asks the
-/// engine and the registry for the facts from which [ImageChoice] decides.
+/// engine and the registry for the facts from which [LocalImage] decides.
 ///
 /// If the registry does not answer, an image that was pulled on this manager runs unless it is
 /// older than the service's. A manager that lacks the service's image compares with the age of its
@@ -88,52 +91,53 @@ public record ImageResolver(ImageOrigins origins, View view, NodeId self) {
 
     /// Returns the update of a service with the image that the user means. It is unchanged if the
     /// engine fails, or if the leader will refuse it.
-    public Revised revise(ApiRequest update, String service) {
+    public Revised revise(ApiRequest request, String service) {
         try {
-            return revise(update, new ImageChoice(Lookup.service(view, service),
-                    Json.parse(update.body()).asObj()));
+            return revise(request, new ImageUpdate(Lookup.service(view, service),
+                    Json.parse(request.body()).asObj()));
         } catch (ApiException | IOException | JsonException unknown) {
-            return new Revised(update, "");
+            return new Revised(request, "");
         }
     }
 
-    private Revised revise(ApiRequest update, ImageChoice rule) throws IOException {
+    private Revised revise(ApiRequest request, ImageUpdate update) throws IOException {
         // A prune may follow at once, and not every builder reports that it has moved a tag.
-        origins.keepIfBuild(rule.recorded());
-        if (update.value("rollback").equals("previous")) {
-            return new Revised(update, rollbackWarning(rule.service()));
+        origins.keepIfBuild(update.recorded());
+        if (request.value("rollback").equals("previous")) {
+            return new Revised(request, rollbackWarning(update.service()));
         }
-        String auth = !update.header(AUTH).isEmpty() ? update.header(AUTH)
-                : rule.service().spec().taskTemplate().container().registryAuth();
-        if (rule.changesDigest() && origins.isBuild(rule.wanted())
-                && origins.sameContent(rule.recorded(), rule.wanted())
-                && origins.published(rule.tag(), auth).isEmpty()) {
-            return revised(update, decideEqualBuild(rule));
+        String auth = !request.header(AUTH).isEmpty() ? request.header(AUTH)
+                : update.service().spec().taskTemplate().container().registryAuth();
+        if (update.changesDigest() && origins.isBuild(update.wanted())
+                && origins.sameContent(update.recorded(), update.wanted())
+                && origins.published(update.tag(), auth).isEmpty()) {
+            return revised(request, equalBuild(update).choose(update));
         }
-        if (rule.intent() == ImageChoice.Intent.OTHER) {
-            return new Revised(update, rule.absentBuildWarning(view.nodes()));
+        if (update.intent() == ImageUpdate.Intent.OTHER) {
+            return new Revised(request, update.absentBuildWarning(view.nodes()));
         }
-        return reviseByOwnImage(update, rule, auth);
+        return reviseByOwnImage(request, update, auth);
     }
 
     /// The registry is asked only if its answer matters, because Docker Hub counts each request.
-    private Revised reviseByOwnImage(ApiRequest update, ImageChoice rule, String auth)
+    private Revised reviseByOwnImage(ApiRequest request, ImageUpdate update, String auth)
             throws IOException {
         Optional<ImageOrigins.Own> other =
-                origins.own(rule.tag()).filter(own -> !rule.recorded().endsWith(own.id()));
+                origins.own(update.tag()).filter(own -> !update.recorded().endsWith(own.id()));
         boolean isBuild = other.isPresent() && origins.built(other.get());
-        boolean mayChange = isBuild || rule.intent() == ImageChoice.Intent.DROP_DIGEST;
-        if (!mayChange || origins.published(rule.tag(), auth).isPresent()) {
-            return new Revised(update, "");
+        boolean mayChange = isBuild || update.intent() == ImageUpdate.Intent.DROP_DIGEST;
+        if (!mayChange || origins.published(update.tag(), auth).isPresent()) {
+            return new Revised(request, "");
         }
         if (isBuild) {
-            return revised(update, rule.decide(Optional.of(build(other.get(), rule.recorded()))));
+            return revised(request, build(other.get(), update.recorded()).choose(update));
         }
-        if (other.isPresent() && !hasDigestOf(rule.recorded(), other.get())) {
+        if (other.isPresent() && !hasDigestOf(update.recorded(), other.get())) {
             String digest = ImageReference.digestOrWhole(other.get().digests().getFirst());
-            return revised(update, rule.decidePulled(digest, isOlder(other.get(), rule)));
+            return revised(request,
+                    new LocalImage.Pulled(digest, isOlder(other.get(), update)).choose(update));
         }
-        return revised(update, rule.decide(Optional.empty()));
+        return revised(request, new LocalImage.None().choose(update));
     }
 
     private static boolean hasDigestOf(String image, ImageOrigins.Own own) {
@@ -143,22 +147,22 @@ public record ImageResolver(ImageOrigins origins, View view, NodeId self) {
 
     /// Only the containerd store records the time of a pull. Otherwise the images' dates decide,
     /// unless the service has a build of this node: that has lost its tag to the pulled image.
-    private Optional<Boolean> isOlder(ImageOrigins.Own pulled, ImageChoice rule)
+    private Optional<Boolean> isOlder(ImageOrigins.Own pulled, ImageUpdate update)
             throws IOException {
-        if (pulled.namedAt().isAfter(rule.service().updatedAt())
-                || origins.isBuild(rule.recorded())) {
+        if (pulled.namedAt().isAfter(update.service().updatedAt())
+                || origins.isBuild(update.recorded())) {
             return Optional.of(false);
         }
         Instant created = origins.createdAt(pulled.id()).orElse(Instant.EPOCH);
-        return origins.createdAt(rule.recorded()).map(created::isBefore)
-                .or(() -> predatesTasks(created, rule) ? Optional.of(true) : Optional.empty());
+        return origins.createdAt(update.recorded()).map(created::isBefore)
+                .or(() -> predatesTasks(created, update) ? Optional.of(true) : Optional.empty());
     }
 
     /// Whether an image existed before the service's image ran. That has to stand in for the date
     /// of an image that only other nodes have.
-    private boolean predatesTasks(Instant created, ImageChoice rule) {
-        List<Task> tasks = view.tasksOf(rule.service().id()).stream()
-                .filter(task -> task.spec().container().image().equals(rule.recorded())).toList();
+    private boolean predatesTasks(Instant created, ImageUpdate update) {
+        List<Task> tasks = view.tasksOf(update.service().id()).stream()
+                .filter(task -> task.spec().container().image().equals(update.recorded())).toList();
         return !tasks.isEmpty()
                 && tasks.stream().allMatch(task -> created.isBefore(task.createdAt()));
     }
@@ -166,54 +170,54 @@ public record ImageResolver(ImageOrigins origins, View view, NodeId self) {
     private String rollbackWarning(Service service) throws IOException {
         String image = service.previousSpec().orElse(service.spec()).taskTemplate().container()
                 .image();
-        return presence(image, service) != ImageChoice.Presence.DELETED ? ""
+        return presence(image, service) != LocalImage.Presence.DELETED ? ""
                 : "the previous build was deleted on this manager; unless another node has it, the "
                 + "rollback cannot bring it back, and you must build that version again";
     }
 
-    private ImageChoice.Choice decideEqualBuild(ImageChoice rule) throws IOException {
-        if (origins.isBuild(rule.recorded())) {
+    private LocalImage equalBuild(ImageUpdate update) throws IOException {
+        if (origins.isBuild(update.recorded())) {
             // Otherwise the unchanged builds would push it out of the remembered ones.
-            origins.rememberBuild(ImageReference.digestOrWhole(rule.recorded()));
-            origins.giveTagBack(rule.recorded());
+            origins.rememberBuild(ImageReference.digestOrWhole(update.recorded()));
+            origins.giveTagBack(update.recorded());
         }
-        return rule.decideEqualBuild(presence(rule.recorded(), rule.service()));
+        return new LocalImage.EqualBuild(presence(update.recorded(), update.service()));
     }
 
-    private ImageChoice.Presence presence(String image, Service service) throws IOException {
+    private LocalImage.Presence presence(String image, Service service) throws IOException {
         if (!origins.isDeletedBuild(image)) {
-            return ImageChoice.Presence.HERE;
+            return LocalImage.Presence.HERE;
         }
         boolean runsElsewhere = view.tasksOf(service.id()).stream()
                 .filter(task -> task.state() == TaskState.RUNNING)
                 .filter(task -> !task.nodeId().equals(Optional.of(self)))
                 .anyMatch(task -> task.spec().container().image().equals(image));
-        return runsElsewhere ? ImageChoice.Presence.ELSEWHERE : ImageChoice.Presence.DELETED;
+        return runsElsewhere ? LocalImage.Presence.ELSEWHERE : LocalImage.Presence.DELETED;
     }
 
-    private static Revised revised(ApiRequest update, ImageChoice.Choice choice) {
-        return new Revised(update.with(choice.spec().text().getBytes(StandardCharsets.UTF_8)),
+    private static Revised revised(ApiRequest request, ImageChoice choice) {
+        return new Revised(request.with(choice.spec().text().getBytes(StandardCharsets.UTF_8)),
                 choice.warning());
     }
 
-    private ImageChoice.Build build(ImageOrigins.Own build, String recorded) throws IOException {
+    private LocalImage.Build build(ImageOrigins.Own build, String recorded) throws IOException {
         origins.rememberBuild(build.id());
-        return new ImageChoice.Build(build.id(),
+        return new LocalImage.Build(build.id(),
                 new Placement.Platform(build.architecture(), build.os()), origin(recorded, build));
     }
 
     /// Returns how this host got the service's image. Both times are by this host's clock.
-    private ImageChoice.Origin origin(String recorded, ImageOrigins.Own build) throws IOException {
+    private Origin origin(String recorded, ImageOrigins.Own build) throws IOException {
         Optional<ImageOrigins.Own> own = origins.own(recorded);
         if (own.isPresent()) {
-            return origins.built(own.get()) ? ImageChoice.Origin.BUILT : ImageChoice.Origin.PULLED;
+            return origins.built(own.get()) ? Origin.BUILT : Origin.PULLED;
         }
         String digest = ImageReference.digestOrWhole(recorded);
         if (origins.isBuild(recorded)) {
-            return ImageChoice.Origin.BUILT;
+            return Origin.BUILT;
         }
         return origins.receivedAt(digest).map(at -> at.isBefore(build.namedAt())
-                ? ImageChoice.Origin.RECEIVED_BEFORE_BUILD
-                : ImageChoice.Origin.RECEIVED_AFTER_BUILD).orElse(ImageChoice.Origin.ABSENT);
+                ? Origin.RECEIVED_BEFORE_BUILD
+                : Origin.RECEIVED_AFTER_BUILD).orElse(Origin.ABSENT);
     }
 }

@@ -3,11 +3,11 @@ package swarm.node.images;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import swarm.core.api.ImageChoice;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.protocol.AgentMessage;
@@ -27,15 +27,23 @@ record LatestImage(StreamBroker streams, View view) {
     private static final long OTHERS_MS = 5_000;
     private static final long POLL_MS = 50;
 
-    /// Returns the image; empty if no other manager answers that it has one.
-    Optional<ImageChoice.Candidate> find(NodeId asker, String name) {
-        return ImageChoice.latest(candidates(asker, name, LINK_MS),
-                ImageForwarder.platform(view, asker));
+    /// An image that was built or pulled on a manager of this architecture, and when it got its
+    /// name by that manager's clock.
+    record Candidate(String id, String manager, long namedAtMs, String architecture) { }
+
+    /// Returns the image that got the name last, or empty. Managers of the asker's architecture
+    /// come first.
+    Optional<Candidate> find(NodeId asker, String name) {
+        String architecture = ImageForwarder.platform(view, asker);
+        Comparator<Candidate> alike =
+                Comparator.comparing(candidate -> candidate.architecture().equals(architecture));
+        return candidates(asker, name, LINK_MS).stream()
+                .max(alike.thenComparingLong(Candidate::namedAtMs));
     }
 
     /// Asks all other managers at once, and waits `linkMs` for those that have no link.
-    List<ImageChoice.Candidate> candidates(NodeId asker, String name, long linkMs) {
-        List<CompletableFuture<List<ImageChoice.Candidate>>> answers = new ArrayList<>();
+    List<Candidate> candidates(NodeId asker, String name, long linkMs) {
+        List<CompletableFuture<List<Candidate>>> answers = new ArrayList<>();
         for (Node node : view.nodes()) {
             boolean manages = node.spec().role() == Node.Role.MANAGER;
             if (manages && node.reports() && !node.id().equals(asker)) {
@@ -49,20 +57,19 @@ record LatestImage(StreamBroker streams, View view) {
         return received(answers);
     }
 
-    private static List<ImageChoice.Candidate> received(
-            List<CompletableFuture<List<ImageChoice.Candidate>>> answers) {
+    private static List<Candidate> received(List<CompletableFuture<List<Candidate>>> answers) {
         return answers.stream().flatMap(answer -> answer.getNow(List.of()).stream()).toList();
     }
 
     /// Returns the manager's image, if it has one.
-    private List<ImageChoice.Candidate> ask(Node manager, String name, long linkMs) {
+    private List<Candidate> ask(Node manager, String name, long linkMs) {
         if (!Time.poll(Time.now() + linkMs, POLL_MS, () -> streams.reaches(manager.id()))) {
             return List.of();
         }
-        List<ImageChoice.Candidate> found = new ArrayList<>();
+        List<Candidate> found = new ArrayList<>();
         StreamBroker.Handler reader = link -> {
             String[] words = new String(link.receive(), StandardCharsets.UTF_8).split(" ");
-            found.add(new ImageChoice.Candidate(words[0], manager.id().text(),
+            found.add(new Candidate(words[0], manager.id().text(),
                     Long.parseLong(words[1]), manager.description().platform().architecture()));
         };
         try {

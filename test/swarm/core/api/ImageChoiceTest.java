@@ -104,10 +104,10 @@ class ImageChoiceTest {
             -         | force  | - | BUILT                 | app:1 s390x
             """)
     void updateRunsTheImageOfTheTable(String history, String command, String digest,
-            ImageChoice.Origin origin, String expected) throws JsonException {
-        ImageChoice.Choice choice = new ImageChoice(service(history), sent(command, digest)).decide(
-                Optional.ofNullable(origin).map(found -> new ImageChoice.Build("b",
-                        new Placement.Platform("amd64", "linux"), found)));
+            LocalImage.Build.Origin origin, String expected) throws JsonException {
+        LocalImage local = origin == null ? new LocalImage.None()
+                : new LocalImage.Build("b", new Placement.Platform("amd64", "linux"), origin);
+        ImageChoice choice = local.choose(new ImageUpdate(service(history), sent(command, digest)));
         Json.Obj task = choice.spec().obj("TaskTemplate");
         assertEquals(expected, task.obj("ContainerSpec").str("Image") + " "
                 + task.obj("Placement").arr("Platforms").getFirst().asObj().str("Architecture")
@@ -116,10 +116,10 @@ class ImageChoiceTest {
 
     @ParameterizedTest
     @CsvSource({"HERE, app:1@a, false", "ELSEWHERE, app:1@a, true", "DELETED, app:1@b, false"})
-    void equalBuildReplacesOnlyAnImageThatIsDeleted(ImageChoice.Presence recorded, String image,
+    void equalBuildReplacesOnlyAnImageThatIsDeleted(LocalImage.Presence recorded, String image,
             boolean warns) throws JsonException {
-        ImageChoice.Choice choice =
-                new ImageChoice(service("a"), sent("deploy", "b")).decideEqualBuild(recorded);
+        ImageChoice choice = new LocalImage.EqualBuild(recorded)
+                .choose(new ImageUpdate(service("a"), sent("deploy", "b")));
         assertEquals(image, choice.spec().obj("TaskTemplate").obj("ContainerSpec").str("Image"));
         assertEquals(warns, !choice.warning().isEmpty());
     }
@@ -133,8 +133,8 @@ class ImageChoiceTest {
                 LeaderFixture.spec("web", spec.formatted(id + "@" + id)), Optional.empty());
         Json.Obj sent = Json.parse(("{" + spec.formatted(id) + "}").replace('\'', '"')
                 .getBytes(StandardCharsets.UTF_8)).asObj();
-        assertEquals(new ImageChoice.Choice(sent, ""),
-                new ImageChoice(service, sent).decide(Optional.empty()));
+        assertEquals(new ImageChoice(sent, ""),
+                new LocalImage.None().choose(new ImageUpdate(service, sent)));
     }
 
     @Test
@@ -161,7 +161,7 @@ class ImageChoiceTest {
         Node node = new Node(new NodeId("n"), Version.NONE, Instant.EPOCH, Instant.EPOCH,
                 new Node.Spec("", new TreeMap<>(), role, Node.Availability.ACTIVE),
                 Node.Description.EMPTY, new Node.Status(state, "", "10.0.0.1"), Optional.empty());
-        ImageChoice rule = new ImageChoice(service(digest), sent(command, digest));
-        assertEquals(warns, rule.absentBuildWarning(List.of(node)).contains("update --force web"));
+        ImageUpdate sent = new ImageUpdate(service(digest), sent(command, digest));
+        assertEquals(warns, sent.absentBuildWarning(List.of(node)).contains("update --force web"));
     }
 }

@@ -14,7 +14,7 @@ import swarm.http.Timeouts;
 import swarm.json.Json;
 
 /// Where the images of an engine come from: a registry, another node, or a build on this machine.
-/// The decisions that follow from it are those of [swarm.core.api.ImageChoice].
+/// The decisions that follow from it are those of [swarm.core.api.LocalImage].
 public final class ImageOrigins {
     /// A machine that cannot reach a registry must not wait long before it uses its own build.
     private static final Timeouts REGISTRY = new Timeouts(2_000, 5_000, 5_000);
