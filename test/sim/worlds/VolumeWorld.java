@@ -140,7 +140,9 @@ public final class VolumeWorld {
             choose(notice);
             return;
         }
-        Matcher commands = COMMAND.matcher(notice.remedy.replaceFirst("If both.*If it replaces", "")
+        boolean sharesOnPurpose = notice.cause.contains(", together with ");
+        Matcher commands = COMMAND.matcher(sharesOnPurpose ? notice.remedy : notice.remedy
+                .replaceFirst("If both.*If it replaces", "")
                 .split("To stay|If the data does not")[0]);
         while (commands.find()) {
             String[] words = commands.group(1).replace("--no-copy ", "").split("[ .]");
