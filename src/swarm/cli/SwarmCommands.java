@@ -58,7 +58,7 @@ final class SwarmCommands {
             flag("port-forwarding", STRING,
                     "\"kernel\" or \"proxy\": what forwards published ports")),
             SettingFlags.SETTINGS);
-    private static final String SEALED = "; it is encrypted with a passphrase from standard input";
+    private static final String SEALED = " (passphrase on stdin)";
     static final List<Command> COMMANDS = List.of(
             new Command("backup", "FILE", "Write the whole state of the swarm to a file" + SEALED,
                     context -> BackupCommands.backup(context, context.args.first())),
