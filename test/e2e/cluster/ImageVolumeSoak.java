@@ -1,7 +1,6 @@
 package e2e.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
 import e2e.Lab;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,6 +24,7 @@ class ImageVolumeSoak {
             image("data:" + version, "true", "/");
             image("code:" + version, "touch /pg/data/code", "/");
             image("app:" + version, "true", "/pg/data");
+            image("link:" + version, "mv /pg/data /srv; touch /srv/code; ln -s /srv /pg/data", "/");
         }
     }
 
@@ -37,7 +38,7 @@ class ImageVolumeSoak {
 
     private static void image(String name, String script, String workdir) throws IOException {
         docker("run", "--name=built", "--network=none", "busybox:lab", "sh", "-c",
-                "mkdir -p /pg/data; echo " + name + " >/version; " + script);
+                "mkdir -p /pg/data; chown 999 /pg/data; echo " + name + " >/version; " + script);
         docker("commit", "-c", "VOLUME /pg/data", "-c", "WORKDIR " + workdir, "built", name);
         docker("rm", "built");
     }
@@ -54,6 +55,9 @@ class ImageVolumeSoak {
     @ParameterizedTest @CsvSource(textBlock = """
             data, '',                                  one,  one
             data, '--mount=src=high,dst=/pg',          one,  one
+            data, '--mount=src=high,dst=/pg,ro',       one,  one
+            data, '--user=999 --mount=src=high,dst=/pg,volume-nocopy', one, one
+            link, '',                                  none, none
             app,  '',                                  one,  none
             code, '',                                  none, none
             data, --label=swarm.data=none,             none, none
@@ -71,6 +75,20 @@ class ImageVolumeSoak {
         swarm("service rm db");
         Lab.await("only the named volume is left", () -> docker("ps", "-aq").text().isEmpty()
                 && docker("volume", "ls", "-q").text().matches("(high)?"));
-        assertTrue(cluster.node(0).swarm("status", "--check").status() == 0);
+        assertEquals(0, cluster.node(0).swarm("status", "--check").status());
+        docker("volume", "rm", "-f", "high");
+    }
+
+    @Test void volumeAboveThatCannotBeMountedEndsTheTaskWithTheCause() throws IOException {
+        swarm("service create -qd --no-resolve-image --restart-condition none --name away --mount "
+                + "src=away,dst=/pg,volume-nocopy,volume-opt=type=none,volume-opt=o=bind,"
+                + "volume-opt=device=/missing data:1 sleep 1d");
+        Lab.await("the task shows the cause", () -> cluster.node(0)
+                .swarm("service", "ps", "--no-trunc", "away").text().contains("/missing"));
+        swarm("service rm away");
+        Lab.await("no container is left", () -> docker("ps", "-aq").text().isEmpty());
+        Lab.await("only its volume is left",
+                () -> docker("volume", "ls", "-q").text().equals("away"));
+        docker("volume", "rm", "away");
     }
 }

@@ -137,6 +137,18 @@ final class CutHostTest {
         assertRunsOn();
     }
 
+    @Test void nodeThatMayTakeTheTaskOnlyAfterTheCutGetsNoSuccessor() {
+        beginWithOracle(1, RandomSpecs.with(database(1, "any"), RandomSpecs.CONSTRAINTS,
+                Json.arr(List.of("node.labels.db!=no"))));
+        List<SimHost> others = world.hosts().subList(0, 3);
+        others.forEach(host -> operator.updateNode(host, "Labels", Json.obj().with("db", "no")));
+        operator.pass(2_000);
+        cut(worker);
+        operator.updateNode(others.getFirst(), "Labels", Json.obj());
+        assertRunsOn();
+        assertEquals(List.of(worker), running());
+    }
+
     @Test void replicasThatRunSideBySideRunOnAndAreReplaced() {
         begin(1, database(2, "any"));
         cut(worker);

@@ -106,8 +106,9 @@ class ImageVolumeTest {
                 leader.view.volumeTable().all().stream().map(Volume::name).toList());
     }
 
-    @Test void moveThatWouldLeaveTheFilesBehindIsRefused() {
-        begin(ImageVolume.KEPT_BELOW_MOUNT, ROWS);
+    @ParameterizedTest @ValueSource(strings = {"KEPT", "KEPT_BELOW_MOUNT"})
+    void moveThatWouldLeaveTheFilesBehindIsRefused(ImageVolume kind) {
+        begin(kind, ROWS);
         String refusal = site.attempt("service move db.1 a");
         assertTrue(refusal.startsWith("1 ") && refusal.contains("a VOLUME of its image"), refusal);
     }

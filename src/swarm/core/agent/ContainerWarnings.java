@@ -34,15 +34,15 @@ final class ContainerWarnings {
                 + "with the kernel option cgroup_enable=memory, and replace its tasks.");
     }
 
-    /// Returns a warning if the task has a named volume, and no VOLUME of its image is in a mount.
+    /// Returns a warning if the task has a named volume, which misses the VOLUME of its image.
     private static Optional<Problem> missedVolume(List<Mount> mounts, List<ImageVolume> declared) {
-        if (declared.isEmpty() || declared.contains(ImageVolume.MOUNTED)) {
+        if (!ImageVolume.areMissed(declared)) {
             return Optional.empty();
         }
         return mounts.stream().filter(ContainerWarnings::isDataVolume).findFirst()
                 .map(mount -> Problem.Kind.VOLUME_TARGET.of("a volume is mounted at "
-                        + mount.target() + ", but none at the image's VOLUME, whose files do not "
-                        + "follow the task to another node."));
+                        + mount.target() + ", but none at the image's VOLUME, whose files can "
+                        + "be lost with the task."));
     }
 
     private static boolean isDataVolume(Mount mount) {

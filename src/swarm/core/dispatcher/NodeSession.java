@@ -55,10 +55,8 @@ final class NodeSession {
     private AgentMessage.KeepNotes notes = AgentMessage.KeepNotes.NONE;
     private boolean notesDue = true;
     /// The same for the fences. Empty if it is unknown which the agent has.
-    private Optional<List<Fence>> fences = Optional.of(List.of());
+    private Optional<List<Fence>> fences = Optional.empty();
     private boolean fencesDue = true;
-    /// Whether any fence was sent in this session.
-    private boolean hadFences;
 
     /// Whether the node was lost repeatedly and must stay connected for longer. Until then it keeps
     /// its tasks but gets no new ones.
@@ -164,7 +162,7 @@ final class NodeSession {
             membershipDue = true;
             notes = AgentMessage.KeepNotes.NONE;
             notesDue = true;
-            fences = fences.filter(_ -> !hadFences);
+            fences = Optional.empty();
             fencesDue = true;
             trust = Optional.empty();
         } else if (number > acknowledged) {
@@ -231,7 +229,6 @@ final class NodeSession {
         if (fencesDue) {
             fences = Optional.of(new Fences(committed).on(node));
             fencesDue = false;
-            hadFences |= !fences.get().isEmpty();
         }
         return fences.filter(_ -> !fences.equals(before)).map(AgentMessage.SetFences::new);
     }

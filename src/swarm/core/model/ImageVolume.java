@@ -1,11 +1,24 @@
 package swarm.core.model;
 
-/// What has become of a VOLUME instruction of a task's image, unless it is new for each task.
+import java.util.List;
+
+/// What has become of a VOLUME instruction of a task's image.
 public enum ImageVolume {
     /// It is in a mount with data. So the image says that its program keeps its state there.
     MOUNTED,
     /// It is a volume that passes to the slot's next task on the node, see [Lineage].
     KEPT,
-    /// The same, although it lies below a mount with data. A move of that would leave it behind.
-    KEPT_BELOW_MOUNT
+    /// The same, although it lies below a mount with data.
+    KEPT_BELOW_MOUNT,
+    /// It is new for each task.
+    ANONYMOUS;
+
+    boolean isKept() {
+        return this == KEPT || this == KEPT_BELOW_MOUNT;
+    }
+
+    /// Returns whether a task's mounts have missed the files of its image's program.
+    public static boolean areMissed(List<ImageVolume> all) {
+        return !all.isEmpty() && !all.contains(MOUNTED) || all.contains(KEPT_BELOW_MOUNT);
+    }
 }

@@ -44,10 +44,11 @@ public record Fences(View view) {
                 && new Shares(task, view).areMounted().test(node);
     }
 
-    /// Returns whether the swarm may replace a task of a silent host after the usual wait.
+    /// Returns whether the swarm may replace a task of a silent host after the usual wait. Only
+    /// the fence that the host has reported counts, because it hears of no later one.
     boolean mayReplace(Task task, Service service) {
         return new SoleWriter(service, view).runsBesideReplicas(task)
-                || of(task, service).isPresent() && areMostHostsUp();
+                || task.status().hasFence() && areMostHostsUp();
     }
 
     private boolean areMostHostsUp() {

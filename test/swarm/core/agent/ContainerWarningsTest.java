@@ -44,6 +44,7 @@ class ContainerWarningsTest extends SteppedAgent {
     @Test
     void volumeBesideOrAboveTheImagesVolumeIsReported() {
         assertTrue(warns(List.of(ImageVolume.KEPT), volume("/date")));
+        assertTrue(warns(List.of(ImageVolume.ANONYMOUS), volume("/var/lib/postgresql")));
         assertTrue(warns(List.of(ImageVolume.KEPT_BELOW_MOUNT), volume("/var/lib/postgresql")));
     }
 

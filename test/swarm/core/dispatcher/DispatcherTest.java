@@ -41,12 +41,12 @@ class DispatcherTest extends DispatcherFixture {
         assertEquals(List.of(), nextMessages(), "nothing is committed yet");
         commit();
         List<AgentMessage.ToAgent> messages = nextMessages();
-        assertInstanceOf(AgentMessage.Session.class, messages.get(0));
         assertEquals(1_000, ((AgentMessage.Session) messages.get(0)).heartbeatMs());
         assertInstanceOf(AgentMessage.RoleAndManagers.class, messages.get(1));
-        assertInstanceOf(AgentMessage.PortBackends.class, messages.get(2));
-        assertEquals(new AgentMessage.Networks(true, 4_789, List.of()), messages.get(3));
-        assertInstanceOf(AgentMessage.AssignAll.class, messages.get(4));
+        assertEquals(new AgentMessage.SetFences(List.of()), messages.get(2));
+        assertInstanceOf(AgentMessage.PortBackends.class, messages.get(3));
+        assertEquals(new AgentMessage.Networks(true, 4_789, List.of()), messages.get(4));
+        assertInstanceOf(AgentMessage.AssignAll.class, messages.get(5));
         assertEquals("10.0.0.1", node(committed).status().addr());
         assertEquals("host", node(committed).description().hostname());
     }

@@ -47,12 +47,13 @@ final class DataFixture {
     DataFixture(ServiceSpec spec) {
         leader.service("db", spec);
         leader.runAgents();
-        first = leader.desired(DB).getFirst();
+        Task running = leader.desired(DB).getFirst();
         spare = leader.node("n1");
-        if (Storage.of(first, leader.view.service(DB).orElseThrow()) == Storage.SHARED) {
+        if (Storage.of(running, leader.view.service(DB).orElseThrow()) == Storage.SHARED) {
             leader.setStatus(leader.node("witness"), Node.Availability.PAUSE);
             leader.openTunnels();
         }
+        first = leader.current(running);
     }
 
     static ServiceSpec spec(long replicas, String image, String template, String more) {

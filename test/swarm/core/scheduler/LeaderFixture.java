@@ -29,6 +29,7 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Version;
+import swarm.core.slots.Fences;
 import swarm.core.store.Change;
 import swarm.core.store.Command;
 import swarm.core.store.ControlLoop;
@@ -199,6 +200,8 @@ public final class LeaderFixture {
                     new Node.Description(own.hostname(), own.platform(), own.resources(),
                             own.engine(), own.tlsInfo(), List.of(), false, Optional.of(path)))));
         }
+        view.tasks().stream().filter(this::getsFence).forEach(task ->
+                write(new Change.Update(task.withStatus(task.status().withFence(true)))));
     }
 
     /// Changes the node's state.
@@ -302,8 +305,13 @@ public final class LeaderFixture {
         TaskStatus status = state != TaskState.RUNNING ? current.status()
                 : current.status().withContainer(new TaskStatus.ContainerStatus("c", 1, 0));
         status = status.withState(wallClock(), state, "").withAppliedAt(wallClock());
-        write(new Change.Update(current.withStatus(
-                state.terminal() ? status : status.withImageVolumes(imageVolumes))));
+        write(new Change.Update(current.withStatus(state.terminal() ? status
+                : status.withImageVolumes(imageVolumes).withFence(getsFence(current)))));
+    }
+
+    private boolean getsFence(Task task) {
+        return task.nodeId().stream().flatMap(node -> new Fences(view).on(node).stream())
+                .anyMatch(fence -> fence.task().equals(task.id()));
     }
 
     /// Lets the agents of all reachable nodes bring their tasks to the desired state.

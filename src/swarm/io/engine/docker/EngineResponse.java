@@ -72,9 +72,14 @@ record EngineResponse(int status, Headers headers, byte[] body) {
     /// @throws IOException with the engine's message if it has another status
     EngineResponse expect(int... statuses) throws IOException {
         if (IntStream.of(statuses).noneMatch(expected -> expected == status)) {
-            throw new IOException(message());
+            throw isUnavailable() ? new IOException(message()) : new EngineRefusal(message());
         }
         return this;
+    }
+
+    /// A proxy answers so for an engine that is away.
+    private boolean isUnavailable() {
+        return status >= 502 && status <= 504;
     }
 
     private EngineAnswer failed(EngineAnswer.Cause otherwise) {
@@ -82,8 +87,7 @@ record EngineResponse(int status, Headers headers, byte[] body) {
             case 400 -> EngineAnswer.Cause.REFUSED;
             case 404 -> EngineAnswer.Cause.NOT_FOUND;
             case 409 -> EngineAnswer.Cause.CONFLICT;
-            case 502, 503, 504 -> EngineAnswer.Cause.UNAVAILABLE;
-            default -> otherwise;
+            default -> isUnavailable() ? EngineAnswer.Cause.UNAVAILABLE : otherwise;
         }, message());
     }
 }

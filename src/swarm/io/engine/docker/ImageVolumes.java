@@ -31,8 +31,8 @@ final class ImageVolumes {
     /// `docker volume prune` deletes an unused volume only with this label.
     private static final String ANONYMOUS = "com.docker.volume.anonymous";
 
-    /// The further `mounts` of a container, and their `kinds`. With `refusals` it is not created.
-    record Plan(List<Mount> mounts, List<ImageVolume> kinds, List<String> refusals) { }
+    /// The further `mounts` of a container, and their `kinds`.
+    record Plan(List<Mount> mounts, List<ImageVolume> kinds) { }
 
     private final EngineFiles files;
     /// Whether a directory is empty, by the id of its image and its path.
@@ -42,8 +42,9 @@ final class ImageVolumes {
         this.files = files;
     }
 
+    /// @throws EngineRefusal if the container cannot have its files
     Plan plan(Json.Obj image, EngineCall.ContainerRequest request) throws IOException {
-        Plan plan = new Plan(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        Plan plan = new Plan(new ArrayList<>(), new ArrayList<>());
         for (String path : new TreeSet<>(image.obj("Config").obj("Volumes").members().keySet()
                 .stream().map(ImageVolumes::clean).toList())) {
             Optional<Mount> above = request.spec().mounts().stream()
@@ -59,47 +60,48 @@ final class ImageVolumes {
     }
 
     /// A kept volume that exists stays in use, because the engine may have been upgraded since.
+    /// Below a read-only volume without files there, the VOLUME stays writable.
     private void add(Plan plan, Json.Obj image, String path, Optional<Mount> above,
             Optional<Lineage.Names> names) throws IOException {
         Optional<Mount> volume = above.filter(mount -> !mount.source().isEmpty()
                 && mount.type().equals(Optional.of(Mount.Type.VOLUME)));
         Optional<String> kept = names.map(parts -> name(parts, image, path));
         if (volume.isEmpty() && kept.isEmpty() || !isEmpty(image.str("Id"), path)) {
+            plan.kinds.add(ImageVolume.ANONYMOUS);
             return;
         }
         boolean hasKept =
                 kept.isPresent() && VolumeHolder.volume(files.api, kept.get()).isPresent();
         if (volume.isPresent() && !hasKept) {
-            if (files.api.since(SUBPATH_API)) {
+            boolean canWritePart = files.api.since(SUBPATH_API) && !volume.get().readOnly();
+            if (canWritePart || hasFiles(volume.get(), path)) {
                 addPart(plan, image.str("Id"), path, volume.get());
                 return;
             }
-            if (hasFiles(volume.get(), path)) {
-                plan.refusals.add("volume " + volume.get().source() + " has files below " + path
-                        + ", which this engine would hide behind the image's VOLUME; upgrade it "
-                        + "to version 26, or run the task on another node");
-            }
         }
-        kept.ifPresent(name -> {
-            plan.mounts.add(volume(name, path, false, new Mount.VolumeOptions(false,
-                    new TreeMap<>(Map.of(ANONYMOUS, "")), "", Optional.empty())));
-            plan.kinds.add(above.flatMap(Mount::dataSource).isPresent()
-                    ? ImageVolume.KEPT_BELOW_MOUNT : ImageVolume.KEPT);
-        });
+        kept.ifPresent(name -> plan.mounts.add(volume(name, path, false, new Mount.VolumeOptions(
+                false, new TreeMap<>(Map.of(ANONYMOUS, "")), "", Optional.empty()))));
+        ImageVolume keptKind = above.flatMap(Mount::dataSource).isPresent()
+                ? ImageVolume.KEPT_BELOW_MOUNT : ImageVolume.KEPT;
+        plan.kinds.add(kept.isPresent() ? keptKind : ImageVolume.ANONYMOUS);
     }
 
     /// The part must exist. An engine creates it as a mount point when it looks into a container.
+    /// An empty part gets its owner from the image, also below a volume with `nocopy`.
     private void addPart(Plan plan, String image, String path, Mount whole) throws IOException {
+        if (!files.api.since(SUBPATH_API)) {
+            throw new EngineRefusal("volume " + whole.source() + " has files below " + path
+                    + ", which this engine would hide behind the image's VOLUME; upgrade it to "
+                    + "version 26, or run the task on another node");
+        }
         try (VolumeHolder holder = files.hold(image, List.of(whole))) {
-            if (!holder.has(path)) {
-                return;
-            }
+            holder.has(path);
         }
         Mount.VolumeOptions own = whole.volumeOptions()
                 .orElse(new Mount.VolumeOptions(false, new TreeMap<>(), "", Optional.empty()));
         String part = (clean(own.subpath()) + below(whole, path)).substring(1);
         plan.mounts.add(volume(whole.source(), path, whole.readOnly(),
-                new Mount.VolumeOptions(own.noCopy(), own.labels(), part, own.driverConfig())));
+                new Mount.VolumeOptions(false, own.labels(), part, own.driverConfig())));
         whole.dataSource().ifPresent(_ -> plan.kinds.add(ImageVolume.MOUNTED));
     }
 
@@ -122,7 +124,8 @@ final class ImageVolumes {
             isEmptyByImage.clear();
         }
         try (VolumeHolder holder = files.hold(image, List.of())) {
-            boolean isEmpty = holder.has(path) && holder.isEmpty(path);
+            // With the slash, the engine follows a link.
+            boolean isEmpty = holder.has(path) && holder.isEmpty(path + "/");
             isEmptyByImage.put(image + path, isEmpty);
             return isEmpty;
         }
