@@ -55,6 +55,7 @@ final class MoveCommand {
                 moves.stream().filter(move -> !move.refusal().isEmpty()).toList());
         left.forEach(move -> context.environment.printError(
                 "cannot move " + move.name() + " to " + to + ": " + move.refusal() + "\n"));
+        left.removeIf(NodeMove::stays);
         for (NodeMove move : moves.stream().filter(each -> each.refusal().isEmpty()).toList()) {
             try {
                 move(context, move.name(), to);

@@ -244,6 +244,21 @@ class MoveGroupTest {
                 site.type("service move --from a b"));
     }
 
+    @Test void emptyingNamesTheDataOfRemovedAndGlobalServices() {
+        site.createOn("a", "gone", "--mount src=rows,dst=/r");
+        site.type("service rm gone");
+        site.create("agent", "--mode global --mount src=state,dst=/s");
+        site.create("plain", "--mode global");
+        String shown = site.type("service move --from a b");
+        assertEquals(List.of(
+                "cannot move gone.1 to b: the service was removed; its data stays on a "
+                        + "(volume rows)",
+                "cannot move agent to b: the service is global; its data stays on a "
+                        + "(volume state)"),
+                shown.lines().filter(line -> line.startsWith("cannot")).toList());
+        assertEquals("b", hosts("app"));
+    }
+
     @Test void emptyingContinuesWithTheMoveInProgress() {
         site.createOn("a", "aaa", "--mount src=rows,dst=/r");
         begin();

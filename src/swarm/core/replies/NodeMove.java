@@ -7,4 +7,5 @@ import java.util.List;
 /// - `name`: the slot to move, such as `db.1`.
 /// - `partners`: the slots that use the same data, and so move with it.
 /// - `refusal`: why they cannot move now, with the remedy; empty if they can.
-public record NodeMove(String name, List<String> partners, String refusal) { }
+/// - `stays`: the data is that of a global or removed service, which no move takes.
+public record NodeMove(String name, List<String> partners, String refusal, boolean stays) { }

@@ -110,8 +110,8 @@ public final class DrainMoves implements ControlLoop {
                 .map(MoveCheck::new).toList();
         List<Node> nodes =
                 new ArrayList<>(slot.view().nodes().stream().filter(Node::schedulable).toList());
-        Collections.rotate(nodes,
-                group.order().volumes().stream().map(FetchOrder.Item::from).toList().hashCode());
+        List<String> paths = group.order().volumes().stream().map(FetchOrder.Item::from).toList();
+        Collections.rotate(nodes, paths.hashCode());
         return nodes.stream()
                 .filter(node -> checks.stream().allMatch(check -> check.refusal(node).isEmpty()))
                 .findFirst();

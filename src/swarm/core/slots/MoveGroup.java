@@ -146,11 +146,16 @@ public record MoveGroup(Node home, Node target, List<SlotState> members) {
         Optional<Node> node = view.nodeOf(task).filter(_ -> Storage.concerns(task));
         return node.stream().flatMap(its -> view.movesFrom(its.id()).stream())
                 .filter(other -> !other.key().equals(SlotRecord.key(task)))
-                .filter(other -> other.roles().orElseThrow().current().isEmpty())
-                .flatMap(other -> other.pendingMove().filter(move -> move.check().isEmpty())
-                        .flatMap(SlotRoles.Relocation::task).flatMap(view::task)
-                        .filter(Task::wanted).flatMap(Task::copy).stream())
+                .flatMap(other -> copyInProgress(other, view).stream())
                 .anyMatch(order -> TemplateExpansion.mounts(task, node.get()).stream()
                         .anyMatch(order::concerns));
+    }
+
+    /// Returns what a moving slot fetches, from the stop of its old task on.
+    private static Optional<FetchOrder> copyInProgress(SlotRecord slot, View view) {
+        boolean hasStopped = slot.roles().orElseThrow().current().isEmpty();
+        return slot.pendingMove().filter(move -> hasStopped && move.check().isEmpty())
+                .flatMap(SlotRoles.Relocation::task).flatMap(view::task).filter(Task::wanted)
+                .flatMap(Task::copy);
     }
 }
