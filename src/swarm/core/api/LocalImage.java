@@ -65,7 +65,7 @@ public sealed interface LocalImage {
                     && ofServiceImage != Origin.RECEIVED_AFTER_BUILD;
             return switch (update.intent()) {
                 case FORCE -> force(update, mayBeNewer);
-                // Docker changes nothing for an unchanged file, so a deployment needs a proof.
+                // Docker changes nothing for an unchanged file, so the build must be known as newer.
                 case DEPLOY -> update.wanted().endsWith(id) && !isKnownToBeNewer()
                         ? update.keepImage(notTaken(update)) : update.asSent("");
                 case DROP_DIGEST -> mayBeNewer ? update.asSent("") : new None().choose(update);
@@ -73,6 +73,7 @@ public sealed interface LocalImage {
             };
         }
 
+        /// A service with a registry's image does not change to a build of the same name.
         private ImageChoice force(ImageUpdate update, boolean mayBeNewer) {
             if (ofServiceImage == Origin.PULLED) {
                 return update.asSent("");
