@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A chain of iptables with all chains that it jumps to, except ours. It follows a packet through
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
 /// @param dropsRest true if the policy is DROP
 /// @param chains    the rules by chain, beginning with those of `name`
 record FilterChain(String name, boolean dropsRest, Map<String, List<FilterRule>> chains) {
+    private static final Pattern OUR_JUMP = Pattern.compile(" -j " + Ruleset.NAME + "$");
+
     /// Reads a chain from the lines of its table.
     static FilterChain parse(String name, List<String> table) {
         TreeMap<String, List<String>> lines = new TreeMap<>();
@@ -22,8 +25,7 @@ record FilterChain(String name, boolean dropsRest, Map<String, List<FilterRule>>
         for (String line : table) {
             if (line.startsWith(":")) {
                 lines.putIfAbsent(line.substring(1).split(" ")[0], new ArrayList<>());
-            } else if (line.startsWith("-A ") && !line.startsWith("-A SWARM-")
-                    && !line.contains(" -j SWARM-")) {
+            } else if (line.startsWith("-A ") && !OUR_JUMP.matcher(line).find()) {
                 lines.computeIfAbsent(line.split(" ", 3)[1], _ -> new ArrayList<>()).add(line);
             }
         }

@@ -135,7 +135,7 @@ final class Iptables {
             return " -m nft";
         }
         String target = jump.group(1);
-        return (target.startsWith("SWARM-") ? " " + jump.group(2) : "") + " -j " + target;
+        return (target.matches(Ruleset.NAME) ? " " + jump.group(2) : "") + " -j " + target;
     }
 
     /// Applies the input of `iptables-restore --noflush`, which was made from the last listing.

@@ -41,7 +41,7 @@ final class NftCopies {
         for (String line : chains.lines().toList()) {
             table = line.startsWith("table ") ? line.replaceAll("^table | \\{.*", "") : table;
             chain = line.startsWith("\tchain ") ? line.split(" ")[1] : chain;
-            if (line.startsWith("table ") && table.contains(" SWARM-")) {
+            if (line.startsWith("table ") && table.matches("\\w+ " + Ruleset.NAME)) {
                 present.add(table);
             } else if (line.contains(NftTable.HOOK) && table.matches("(inet|ip6?) .*")
                     && !isListed(table + " " + chain, table.startsWith("ip6 ") ? ipv6 : ipv4)) {

@@ -21,6 +21,8 @@ record NftTable(String name, String objects) {
     static final String HOOK = "type filter hook input ";
     /// A chain, a set or another object of a table. The group is its name.
     private static final Pattern OBJECT = Pattern.compile("(?ms)^\t(?:\\w+ )+(\\S+) \\{$.*?^\t}\n");
+    private static final Pattern OUR_JUMP =
+            Pattern.compile("(?m)^.*\\sjump " + Ruleset.NAME + "\n");
     private static final Pattern WORD = Pattern.compile("[\\w./-]+");
     /// `reject` is not valid at that hook before Linux 5.11. Quoted text is the group.
     private static final Pattern REJECT = Pattern.compile(
@@ -30,10 +32,13 @@ record NftTable(String name, String objects) {
     private static final Pattern DROPS = Pattern.compile("\\b(drop|reject|queue|xt)\\b|#");
     /// After the marks of `mangle`, and before the translation.
     private static final int PRIORITY = -101;
+    /// The chains that a copy has in addition.
+    private static final String GATE = PortRules.OWNER + "-GATE";
+    private static final String PORTS = PortRules.OWNER + "-PORTS";
 
     /// Reads the output of `nft --stateless list table`, for these of its input chains.
     static NftTable parse(String name, String listed, List<String> chains) {
-        List<MatchResult> all = OBJECT.matcher(listed.replaceAll(".* jump SWARM-.*\n", ""))
+        List<MatchResult> all = OBJECT.matcher(OUR_JUMP.matcher(listed).replaceAll(""))
                 .results().toList();
         Set<String> named = new TreeSet<>(listed.contains("\tflags dormant") ? List.of() : chains);
         List<MatchResult> kept = new ArrayList<>();
@@ -73,12 +78,12 @@ record NftTable(String name, String objects) {
 
     /// Returns a table that applies these rules to other machines' new connections to some ports.
     NftTable copy(List<RouteTables.Port> ports, PortRules.Host host) {
-        List<String> gate = new ArrayList<>(List.of("chain swarm-gate {", "ct state != new accept",
+        List<String> gate = new ArrayList<>(List.of("chain " + GATE + " {", "ct state != new accept",
                 "fib daddr type != local accept", link("-i lo") + "accept",
                 link("-i " + PortTunnel.DEVICE) + "accept"));
-        host.outside().forEach(match -> gate.add(link(match) + "goto swarm-ports"));
+        host.outside().forEach(match -> gate.add(link(match) + "goto " + PORTS));
         host.inside().forEach(match -> gate.add(link(match) + "accept"));
-        gate.add("goto swarm-ports\n}\nchain swarm-ports {");
+        gate.add("goto " + PORTS + "\n}\nchain " + PORTS + " {");
         ports.stream().filter(port -> port.subnet().isEmpty() || !name.startsWith("ip6 "))
                 .forEach(port -> gate.add(port.subnet().map(its -> "ip daddr " + its + " ")
                         .orElse("") + port.protocol() + " dport " + port.number() + " return"));
@@ -86,7 +91,7 @@ record NftTable(String name, String objects) {
         return new NftTable(name, String.join("\n", gate) + REJECT.matcher(objects)
                 .replaceAll(found -> found.group(1) == null ? "drop" : "$1")
                 .replaceAll(HOOK + "priority [^;]+;(.*)", "type filter hook prerouting priority "
-                        + PRIORITY + ";$1\njump swarm-gate"));
+                        + PRIORITY + ";$1\njump " + GATE));
     }
 
     /// Translates a match of iptables for an interface.

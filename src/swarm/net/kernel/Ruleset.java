@@ -31,8 +31,8 @@ final class Ruleset {
     static final String AFTER_USER = "SWARM-NODE-FORWARD";
     /// The name of one of our chains. Its beginning names the owner: a network, or a part of the
     /// node.
-    private static final String NAME =
-            "(?<name>(?<owner>SWARM-(?:[0-9]+|NODE|LAN|CLOSE\\w+))[^ ]*)";
+    static final String NAME =
+            "(?<name>(?<owner>SWARM-(?:[0-9]+|NODE|LAN|CLOSE[0-9a-f]+))(?:-\\S*)?)";
     private static final Pattern CHAIN = Pattern.compile(":" + NAME + " .*");
     private static final Pattern RULE = Pattern.compile("-A " + NAME + " (?<rule>.*)");
     private static final Pattern JUMP =

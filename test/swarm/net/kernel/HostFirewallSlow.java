@@ -151,4 +151,13 @@ class HostFirewallSlow {
                 lines.toString());
         assertEquals(ALL, lines.getLast());
     }
+
+    @Test void operatorMayNameChainsAlmostLikeOurs() throws IOException {
+        assertEquals(List.of(GUARDED, GUARDED, GUARDED), run(IPTABLES.replace("bans", "SWARM-NODES")
+                .replace("office", "SWARM-CLOSED") + "direct", CHECK, "ask; direct"));
+        assertEquals(List.of(GUARDED), run(NFTABLES.replace("wall", "SWARM-WALL")
+                .replace("db", "swarm-ports").replace("tcp dport 80 c", "jump SWARM-WEB; #")
+                .replace("counter web { }", "chain SWARM-WEB { tcp dport 80 accept; }"),
+                CHECK, "ask"));
+    }
 }
