@@ -50,8 +50,8 @@ final class NftCopies {
         }
         List<NftTable> tables = new ArrayList<>();
         for (String name : inputs.keySet()) {
-            tables.add(NftTable.parse(name, Command.run("", "nft", "--stateless", "list table "
-                    + name).orFail(UNREADABLE), inputs.get(name)));
+            tables.add(NftTable.parse(name, Command.run("", "nft", "--stateless",
+                    "--numeric-priority", "list table " + name).orFail(UNREADABLE), inputs.get(name)));
         }
         return tables.stream().filter(NftTable::mayDrop).toList();
     }
@@ -86,9 +86,10 @@ final class NftCopies {
     }
 
     private void create(String name, NftTable copy) throws IOException {
-        Subprocess.Result done = copy.isComplete()
+        Optional<String> obstacle = copy.obstacle();
+        Subprocess.Result done = obstacle.isEmpty()
                 ? Command.run("table " + name + " {\n" + copy.objects() + "}\n", "nft", "-f", "-")
-                : new Subprocess.Result(false, "", "it mixes rules of nft and of iptables");
+                : new Subprocess.Result(false, "", obstacle.get());
         if (done.succeeded()) {
             present.add(name);
         } else {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import swarm.core.model.Problem;
@@ -21,25 +22,36 @@ record NftTable(String name, String objects) {
     static final String HOOK = "type filter hook input ";
     /// A chain, a set or another object of a table. The group is its name.
     private static final Pattern OBJECT = Pattern.compile("(?ms)^\t(?:\\w+ )+(\\S+) \\{$.*?^\t}\n");
-    private static final Pattern OUR_JUMP =
-            Pattern.compile("(?m)^.*\\sjump " + Ruleset.NAME + "\n");
+    /// Our jumps, and the size of a set, which newer versions of `nft` list as a comment.
+    private static final Pattern IGNORED =
+            Pattern.compile("(?m)^.*\\sjump " + Ruleset.NAME + "\n|\t# count \\d+$");
     private static final Pattern WORD = Pattern.compile("[\\w./-]+");
-    /// `reject` is not valid at that hook before Linux 5.11. Quoted text is the group.
+    /// `reject` is not valid at that hook before Linux 5.11. The groups are quoted text, and the
+    /// kind of the reply.
     private static final Pattern REJECT = Pattern.compile(
-            "(\"[^\"\n]*\")|(?<=[\t ])reject(?: with (?:tcp reset|\\w+ (?:type )?\\S+))?(?=\\s)");
+            "(\"[^\"\n]*\")|(?<=[\t ])reject(?: with (\\w+) (?:type )?\\S+)?(?=\\s)");
+    /// The head of a set whose members may expire, and these.
+    private static final Pattern EXPIRING =
+            Pattern.compile("(?ms)^(\t\t(?:flags \\S*)?timeout\\b[^{}]*\\{)(.*)");
+    /// A member, and the rest up to the next one: in a map that begins with its value.
+    private static final Pattern MEMBER =
+            Pattern.compile("((?:\"[^\"]*\"|[^\",])+?)((?: : [^,]+?)?(?:,| }\n))");
+    /// A statement that adds a member without a timeout of its own. The group is the set.
+    private static final Pattern ADDITION =
+            Pattern.compile("\\b(?:add|update) @(\\S+) \\{(?![^}]* timeout )");
+    private static final Pattern INPUT = Pattern.compile(HOOK + "priority (-?\\d+);(.*)");
     /// How `nft` lists a match of iptables that it cannot translate.
-    private static final Pattern UNTRANSLATED = Pattern.compile("(?m)^[^\"\n]*(#|\\bxt \\w+ )");
-    private static final Pattern DROPS = Pattern.compile("\\b(drop|reject|queue|xt)\\b|#");
-    /// After the marks of `mangle`, and before the translation.
+    private static final String UNTRANSLATED = "(?m)^[^\"\n]*(#|\\bxt \\w+ )";
+    /// That of the last input chain: after the marks of `mangle`, and before the translation.
     private static final int PRIORITY = -101;
     /// The chains that a copy has in addition.
     private static final String GATE = PortRules.OWNER + "-GATE";
     private static final String PORTS = PortRules.OWNER + "-PORTS";
 
-    /// Reads the output of `nft --stateless list table`, for these of its input chains.
+    /// Reads the output of `nft --stateless --numeric-priority list table`, for these input chains.
     static NftTable parse(String name, String listed, List<String> chains) {
-        List<MatchResult> all = OBJECT.matcher(OUR_JUMP.matcher(listed).replaceAll(""))
-                .results().toList();
+        List<MatchResult> all =
+                OBJECT.matcher(IGNORED.matcher(listed).replaceAll("")).results().toList();
         Set<String> named = new TreeSet<>(listed.contains("\tflags dormant") ? List.of() : chains);
         List<MatchResult> kept = new ArrayList<>();
         for (int before = -1; before < kept.size(); ) {
@@ -54,11 +66,18 @@ record NftTable(String name, String objects) {
             }
         }
         return new NftTable(name, all.stream().filter(kept::contains).map(MatchResult::group)
-                .collect(Collectors.joining()));
+                .map(NftTable::withLastingMembers).collect(Collectors.joining()));
+    }
+
+    /// Returns an object whose members do not expire. The listing does not show that a member was
+    /// renewed, but it shows when the member is gone. Of two timeouts, `nft` takes the last.
+    private static String withLastingMembers(String object) {
+        return EXPIRING.matcher(object).replaceFirst(set -> "$1" + Matcher.quoteReplacement(
+                MEMBER.matcher(set.group(2)).replaceAll("$1 timeout 3650d$2")));
     }
 
     boolean mayDrop() {
-        return DROPS.matcher(objects).find();
+        return has("\\b(drop|reject|queue|xt)\\b|#");
     }
 
     /// Returns the notice for a table that closes all ports but some. Only the kernel knows which.
@@ -71,9 +90,20 @@ record NftTable(String name, String objects) {
                 + " there.")).filter(_ -> isFirewalld || objects.contains(" policy drop;"));
     }
 
-    /// Whether the text has all that the kernel tests.
-    boolean isComplete() {
-        return !UNTRANSLATED.matcher(objects).find();
+    /// Returns why the table cannot be copied; empty if it can.
+    Optional<String> obstacle() {
+        if (has(UNTRANSLATED)) {
+            return Optional.of("it mixes rules of nft and of iptables");
+        }
+        // The operator could not lift a ban that only the copy has.
+        return ADDITION.matcher(objects).results().map(addition -> addition.group(1))
+                .filter(set -> has("(?<!add|update|delete) @" + Pattern.quote(set) + "\\s"))
+                .filter(set -> !has(" " + Pattern.quote(set) + " \\{\n[^{}]*\ttimeout "))
+                .map(set -> "a rule adds to the set " + set + " without a timeout").findFirst();
+    }
+
+    private boolean has(String pattern) {
+        return Pattern.compile(pattern).matcher(objects).find();
     }
 
     /// Returns a table that applies these rules to other machines' new connections to some ports.
@@ -88,10 +118,26 @@ record NftTable(String name, String objects) {
                 .forEach(port -> gate.add(port.subnet().map(its -> "ip daddr " + its + " ")
                         .orElse("") + port.protocol() + " dport " + port.number() + " return"));
         gate.add("accept\n}\n");
-        return new NftTable(name, String.join("\n", gate) + REJECT.matcher(objects)
-                .replaceAll(found -> found.group(1) == null ? "drop" : "$1")
-                .replaceAll(HOOK + "priority [^;]+;(.*)", "type filter hook prerouting priority "
-                        + PRIORITY + ";$1\njump " + GATE));
+        String rules = REJECT.matcher(objects)
+                .replaceAll(found -> found.group(1) == null ? drop(found.group(2)) : "$1");
+        return new NftTable(name, String.join("\n", gate) + INPUT.matcher(rules).replaceAll(
+                chain -> "type filter hook prerouting priority "
+                        + (PRIORITY - chainsAfter(chain)) + ";$2\njump " + GATE));
+    }
+
+    /// Returns the statement for a `reject` with this reply, which may be for only one family.
+    private String drop(String reply) {
+        return switch (name.split(" ")[0] + " " + reply) {
+            case "inet icmp" -> "meta nfproto ipv4 drop";
+            case "inet icmpv6" -> "meta nfproto ipv6 drop";
+            case String _ -> "drop";
+        };
+    }
+
+    private long chainsAfter(MatchResult chain) {
+        return INPUT.matcher(objects).results()
+                .filter(other -> Long.parseLong(other.group(1)) > Long.parseLong(chain.group(1)))
+                .count();
     }
 
     /// Translates a match of iptables for an interface.

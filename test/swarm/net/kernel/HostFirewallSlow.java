@@ -160,4 +160,65 @@ class HostFirewallSlow {
                 .replace("counter web { }", "chain SWARM-WEB { tcp dport 80 accept; }"),
                 CHECK, "ask"));
     }
+
+    @Test void memberThatTheOperatorRenewsDoesNotExpireInTheCopy() throws IOException {
+        assertEquals(List.of("80,5432 80,5432 -", "timeout 3650d", "timeout 3650d"), run("""
+                nft -f - <<END
+                table inet wall {
+                  set bans { type ipv4_addr; flags dynamic; timeout 1h; elements = {
+                    10.77.1.4, 10.77.1.5 timeout 2h comment "a, b" }; }
+                  chain input { type filter hook input priority 0
+                    ip saddr @bans update @bans { ip saddr } drop; }
+                }
+                END""", CHECK, "ask; nft -s list $(nft list tables | grep SWARM) "
+                + "| grep '10.77.1.[45]' | grep -o 'timeout [0-9a-z]*'"));
+    }
+
+    @Test void banWithoutAnEndIsNotMadeInTheCopy() throws IOException {
+        List<String> lines = run(input("""
+                ip saddr @seen drop; tcp dport 5432 add @seen { ip saddr } drop"""), CHECK,
+                "ask >/dev/null; ask");
+        assertTrue(lines.getFirst().endsWith("the set seen without a timeout"), lines.toString());
+        assertEquals(ALL, lines.getLast());
+    }
+
+    @Test void countOfMembersInANewerListingIsIgnored() throws IOException {
+        assertEquals(List.of("80 80 80"), run(input("tcp dport 5432 add @seen { ip saddr } drop")
+                + """
+                cp /usr/sbin/nft /run/netns/nft; cat >/run/netns/newer <<'END'
+                #!/bin/bash
+                set -o pipefail; /run/netns/nft "$@" | sed 's/^\\t\\tsize .*/&\\t# count 1/'
+                END
+                chmod +x /run/netns/newer; mount --bind /run/netns/newer /usr/sbin/nft""",
+                CHECK, "ask"));
+    }
+
+    @Test void rejectionWithIcmpIsForOneFamily() throws IOException {
+        assertEquals(List.of("5432 5432 5432", "80 80 80"), run(input("""
+                tcp dport 80 reject with icmp type port-unreachable
+                tcp dport 5432 reject with icmpv6 type port-unreachable"""), CHECK, "ask; ask 6"));
+    }
+
+    @Test void inputChainsKeepTheirOrder() throws IOException {
+        assertEquals(List.of("80,5432 - -"), run("""
+                nft -f - <<END
+                table inet wall {
+                  chain one { type filter hook input priority -10; ip saddr 10.77.1.2 mark set 8; }
+                  chain last { type filter hook input priority security; mark != 16 drop; }
+                  chain two { type filter hook input priority filter; mark 8 mark set 16; }
+                }
+                END""", CHECK, "ask"));
+    }
+
+    /// Returns a script that makes an input chain of nftables, and an empty set `seen`.
+    private static String input(String rules) {
+        return """
+                nft -f - <<END
+                table inet wall {
+                  set seen { type ipv4_addr; size 99; flags dynamic; }
+                  chain input { type filter hook input priority 0; %s; }
+                }
+                END
+                """.formatted(rules);
+    }
 }
