@@ -72,8 +72,8 @@ record FilterChain(String name, boolean dropsRest, Map<String, List<FilterRule>>
 
     /// Returns the chain for a client that no rule names, and that keeps within all rates.
     FilterChain forStranger() {
-        return only(rule -> rule.appliesTo(rule.target().matches("ACCEPT|RETURN")
-                ? rule.traits().stream().filter(FilterRule.Option::isRate).toList() : List.of()));
+        return only(rule -> rule.appliesTo(rule.traits().stream().filter(trait -> trait.isCommon()
+                || trait.isRate() && rule.target().matches("ACCEPT|RETURN")).toList()));
     }
 
     private FilterChain only(Predicate<FilterRule> wanted) {

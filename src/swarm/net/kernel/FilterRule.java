@@ -25,11 +25,19 @@ record FilterRule(String chain, List<Option> conditions, List<Option> action) {
             "--ctorigdst", "--ctdir", "--ctstate", "--state", "--tcp-flags", "--ctproto");
     /// The modules that test something even without an option. `nft` marks a hidden rule.
     private static final List<String> BARE_MODULES = List.of("socket", "rpfilter", "nft");
+    /// A source port that the clients of all systems use (RFC 6335 §6).
+    private static final long CLIENT_PORT = 49_152;
 
     record Option(boolean negated, String name, String value) {
         boolean isTrait() {
             return name.equals("-m") ? BARE_MODULES.contains(value)
                     : !DESTINATION.contains(name) && !DECIDED.contains(name);
+        }
+
+        /// Whether an ordinary client has this trait. Of `recent`, only the tests are unmet.
+        boolean isCommon() {
+            return name.matches("--(set|name|mask|rsource|rdest|limit-iface-in)")
+                    || name.matches("--sports?") && lists(value, CLIENT_PORT);
         }
 
         boolean isRate() {

@@ -23,7 +23,7 @@ record RuleCopy(boolean mayMatch, List<Option> conditions, boolean isComplete) {
     /// without `docker_gwbridge`, another network gets that subnet.
     private static final Pattern NOT_FOR_DOCKER = Pattern.compile("-o (swarm|br-vx)|--dst-range"
             + "|-d (240\\.|172\\.18\\.0\\.[02]/)|--match-set \\S+ .*dst|--ctrepl|--ctstatus"
-            + "|--physdev-(is-)?(out|bridged)|--dir out|--limit-iface-out");
+            + "|--physdev-(is-)?(out|bridged)|--dir out|--limit-iface");
 
     /// The chain that a rule is from.
     enum Origin {
@@ -63,9 +63,9 @@ record RuleCopy(boolean mayMatch, List<Option> conditions, boolean isComplete) {
     /// Whether a condition has the same result for all new connections to published ports.
     private static boolean isDecided(Option option, Origin origin) {
         return switch (option.name()) {
-            case "--comment", "--ctstate", "--state", "--ctdir", "--dst-type" -> true;
+            case "--comment", "--ctstate", "--state", "--ctdir" -> true;
             case "-p" -> !option.value().matches("tcp|udp|sctp");
-            case "-d", "-o" -> origin == Origin.USER;
+            case "-d", "-o", "--dst-type" -> origin == Origin.USER;
             case String _ -> false;
         };
     }

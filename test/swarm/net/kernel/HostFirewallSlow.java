@@ -210,6 +210,20 @@ class HostFirewallSlow {
                 END""", CHECK, "ask"));
     }
 
+    @Test void jumpThatCannotBeCopiedAdmitsOnlyWhomItsChainAdmits() throws IOException {
+        assertEquals("80,5432 80 80", run("""
+                iptables -N vpn; iptables -N inner; iptables -A vpn -j inner
+                iptables -A inner -s 10.77.1.2 -j ACCEPT; iptables -A inner -j DROP
+                iptables -A INPUT -m mark --mark 7 -j vpn
+                iptables -A INPUT -p tcp --dport 5432 -j DROP""", CHECK, "ask").getLast());
+    }
+
+    @Test void typeOfAddressOnOneInterfaceIsCopied() throws IOException {
+        assertEquals(List.of("80 80 80"), run("""
+                iptables -A INPUT -p tcp --dport 80 -m addrtype --dst-type LOCAL \\
+                    --limit-iface-in -j ACCEPT; iptables -P INPUT DROP""", CHECK, "ask"));
+    }
+
     /// Returns a script that makes an input chain of nftables, and an empty set `seen`.
     private static String input(String rules) {
         return """

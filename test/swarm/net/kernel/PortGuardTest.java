@@ -158,4 +158,15 @@ class PortGuardTest {
         assertFalse(written("-A INPUT -m hashlimit --hashlimit-above 9/sec --hashlimit-name web "
                 + "-j DROP", Way.KERNEL).contains(" web "));
     }
+
+    @Test void strangerHasAHighPortAndIsAddedToAList() {
+        for (String match : List.of("-m tcp --sport 1024:65535",
+                "-m recent --set --name web --mask 255.255.255.255 --rsource",
+                "-m addrtype --dst-type LOCAL --limit-iface-in")) {
+            assertEquals(List.of(), opening(POLICY + "-A INPUT " + match + " -j ACCEPT"), match);
+        }
+        for (String match : List.of("-m tcp --sport 53", "-m recent --rcheck --name web")) {
+            assertEquals(1, opening(POLICY + "-A INPUT " + match + " -j ACCEPT").size(), match);
+        }
+    }
 }
