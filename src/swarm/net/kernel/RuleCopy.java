@@ -31,7 +31,7 @@ record RuleCopy(boolean mayMatch, List<Option> conditions, boolean isComplete) {
         USER,
         /// INPUT, for packets that bypass it.
         INPUT,
-        /// INPUT, for packets that pass the original afterwards.
+        /// INPUT, for packets that may pass the original afterwards.
         INPUT_AGAIN
     }
 

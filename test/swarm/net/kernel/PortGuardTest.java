@@ -169,4 +169,35 @@ class PortGuardTest {
             assertEquals(1, opening(POLICY + "-A INPUT " + match + " -j ACCEPT").size(), match);
         }
     }
+
+    @Test void containersPortInModeHostLocksNobodyOutOverIpv6() {
+        String allowed =
+                "-A DOCKER-USER -p tcp -m tcp --dport 80 -j RETURN\n-A DOCKER-USER -j DROP";
+        assertEquals("", writtenIpv6("", allowed, Way.ENGINE));
+        assertEquals(Optional.empty(), decide("", allowed, Way.ENGINE).uncopied());
+        assertTrue(decide("", DENY.replace("8080", "80"), Way.ENGINE).uncopied().isPresent());
+        assertTrue(writtenIpv6("", "-A DOCKER-USER -j DROP", Way.ENGINE).contains("-j DROP"));
+    }
+
+    @Test void allowListInDockerUserOfIp6tablesDecidesAlone() {
+        String list = "-A DOCKER-USER -s 2001:db8::7/128 -j RETURN\n" + DENY;
+        assertEquals(writtenIpv6("", list, Way.KERNEL), writtenIpv6(DENY, list, Way.KERNEL));
+    }
+
+    @Test void ipv6ClientIsNotCountedTwiceWhereOnlySomeContainersHaveIpv6() {
+        assertEquals("", writtenIpv6("", """
+                -A INPUT -m recent --set --name DEFAULT
+                -A INPUT -m recent --update --hitcount 6 --name DEFAULT -j REJECT
+                COMMIT
+                *nat
+                -A POSTROUTING -s fd00::/64 -j MASQUERADE""", Way.ENGINE));
+    }
+
+    @Test void noticeNamesTheAddressesIfAPortIsOpenAtAnother() {
+        assertEquals("the firewall closes published port 8080/tcp at 10.77.0.1 to unknown clients",
+                guard(POLICY + "-A INPUT -d 10.77.0.50/32 -j ACCEPT", "").decide("C",
+                        List.of(port(8_080, Way.KERNEL)),
+                        List.of(LINK, new PortPath.Link("eth0", "10.77.0.50", true)), HOST)
+                .closed().orElseThrow().cause());
+    }
 }
