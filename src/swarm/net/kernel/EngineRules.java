@@ -13,7 +13,7 @@ import swarm.runtime.Subprocess;
 /// engine does not notice when another program removes that, and only a restart brings it back.
 public final class EngineRules {
     /// Exists while firewalld runs, and perhaps afterwards.
-    private static final Path FIREWALLD = Path.of("/run/firewalld");
+    static final Path FIREWALLD = Path.of("/run/firewalld");
     /// A rule by which the operator forwards everything, or the packets of the tunnel.
     private static final Pattern ADMITS_TUNNEL =
             Pattern.compile("-A (FORWARD|DOCKER-USER)( -o " + PortTunnel.DEVICE + ")? -j ACCEPT");
@@ -86,13 +86,6 @@ public final class EngineRules {
                 && Command.run("", iptables, "--wait", "-S", "DOCKER").succeeded()
                 && Command.run("", iptables, "--wait", "-t", "nat", "-C", "PREROUTING", "-m",
                         "addrtype", "--dst-type", "LOCAL", "-j", "DOCKER").succeeded();
-    }
-
-    /// Returns the problem of a host whose firewalld may have rules that only `nft` can list.
-    static Optional<Problem> unreadFirewalld() {
-        return Optional.of(Problem.Kind.NETWORKS.of("published ports may bypass firewalld: the "
-                + "program nft is missing").withRemedy("Install the package nftables there."))
-                .filter(_ -> Files.exists(FIREWALLD) && Subprocess.find("nft").isEmpty());
     }
 
     /// Returns whether firewalld runs and has the bridge in none of its zones. An engine puts its

@@ -51,20 +51,7 @@ final class Firewall {
 
     /// Returns the harm of rules that iptables cannot list; empty if there is none.
     Optional<Problem> problem() {
-        return iptables.problem().or(this::bypass);
-    }
-
-    /// Docker 20.10 puts the rules of a new network first, and then DOCKER-USER before them. It
-    /// omits the second step if it cannot list that chain.
-    private Optional<Problem> bypass() {
-        boolean isEngineFirst = beforeUser.stream().anyMatch(rule -> rule.endsWith(" -j DOCKER"));
-        if (!isEngineFirst || !iptables.isHidden("filter", "DOCKER-USER")) {
-            return Optional.empty();
-        }
-        return Optional.of(Problem.Kind.NETWORKS.of("published ports may bypass DOCKER-USER: it "
-                + "has a rule of nft, so the engine cannot put it first")
-                .withRemedy("Run `iptables -I FORWARD -j DOCKER-USER` there, and write the rules "
-                        + "in DOCKER-USER only with iptables."));
+        return iptables.problem();
     }
 
     /// Returns all rules in the form of `iptables-save`, as last read.

@@ -38,8 +38,6 @@ final class Iptables {
     private final String family;
     /// The tables that were hidden at the last listing.
     private final TreeSet<String> hidden = new TreeSet<>();
-    /// Their chains that iptables could not list, as `filter FORWARD`.
-    private final TreeSet<String> hiddenChains = new TreeSet<>();
 
     private Iptables(String program, String family) {
         this.program = program;
@@ -61,7 +59,6 @@ final class Iptables {
     /// Returns the rules in the form of `iptables-save`, from a run of that program.
     String complete(Subprocess.Result saved) throws IOException {
         hidden.clear();
-        hiddenChains.clear();
         Ruleset.TABLES.stream().filter(table -> !saved.succeeded() || (saved.output()
                 + saved.errors()).contains("`" + table + "' is incompatible")).forEach(hidden::add);
         StringBuilder text = new StringBuilder(saved.succeeded() ? saved.output() + "\n" : "");
@@ -76,11 +73,6 @@ final class Iptables {
 
     private boolean usesNftables() throws IOException {
         return Command.run("", program, "--version").output().contains("nf_tables");
-    }
-
-    /// Whether the last listing has found a chain that only `nft` can list.
-    boolean isHidden(String table, String chain) {
-        return hiddenChains.contains(table + " " + chain);
     }
 
     /// Returns what the last listing could not read; empty if it read everything.
@@ -111,7 +103,6 @@ final class Iptables {
                 next += begins ? 1 : 0;
             }
             if (next < chains.size()) {
-                hiddenChains.add(table + " " + chains.get(next).group(1));
                 text.append(jumps(chains.get(next).group(1), chains.get(next).group(2)));
                 next++;
             }

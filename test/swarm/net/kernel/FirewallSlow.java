@@ -22,12 +22,6 @@ class FirewallSlow {
     private static final String OURS = "-A FORWARD -j SWARM-NODE-FORWARD";
     private static final String NFT_RULE =
             "nft add rule ip filter DOCKER-USER ct state invalid drop\n";
-    private static final String ENGINE = "-A FORWARD -o br0 -j DOCKER";
-    /// FORWARD while the engine creates a network, before it moves DOCKER-USER to the top.
-    private static final String ENGINE_FIRST =
-            "iptables -N DOCKER; iptables " + ENGINE + "; iptables " + USER + "\n";
-    private static final String BYPASS = "published ports may bypass DOCKER-USER: it has a rule of "
-            + "nft, so the engine cannot put it first";
 
     @TempDir
     Path dir;
@@ -64,26 +58,6 @@ class FirewallSlow {
                 + "mount --bind /dev/null \"$(command -v nft)\"", ":", 0);
         assertEquals("cannot remove outdated firewall rules, and published ports may bypass "
                 + "DOCKER-USER: table filter has a rule that only nft can list", lines.getLast());
-    }
-
-    @Test void reportsEngineRulesThatStayBeforeUserRules() throws IOException {
-        assertEquals(BYPASS, writeTwice(ENGINE_FIRST + NFT_RULE, ":", 0).getLast());
-    }
-
-    @Test void reportsTheBypassAlsoIfTheRuleOfNftIsAJump() throws IOException {
-        String jump = "iptables -N OTHER\n" + NFT_RULE.replace("drop", "jump OTHER");
-        assertEquals(BYPASS, writeTwice(ENGINE_FIRST + jump, ":", 0).getLast());
-    }
-
-    @Test void reportsNoBypassOnceUserRulesComeFirstAgain() throws IOException {
-        assertEquals(List.of("written", ENGINE, USER, OURS, "written", USER, ENGINE, USER, OURS),
-                writeTwice(ENGINE_FIRST + NFT_RULE, ":", 0, "iptables -I FORWARD -j DOCKER-USER"));
-    }
-
-    @Test void reportsNoBypassWhileTheEngineCanStillMoveUserRules() throws IOException {
-        String elsewhere = "iptables -N OTHER\n" + NFT_RULE.replace("DOCKER-USER", "OTHER");
-        assertEquals(List.of("written", ENGINE, USER, OURS, "written", ENGINE, USER, OURS),
-                writeTwice(ENGINE_FIRST + elsewhere, ":", 0));
     }
 
     private List<String> writeTwice(String setUp, String move, int times) throws IOException {

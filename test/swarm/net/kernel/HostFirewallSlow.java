@@ -224,6 +224,21 @@ class HostFirewallSlow {
                     --limit-iface-in -j ACCEPT; iptables -P INPUT DROP""", CHECK, "ask"));
     }
 
+    @Test void ruleOfNftInDockerUserIsNamed() throws IOException {
+        assertEquals(List.of("published ports may bypass DOCKER-USER: it has a rule of nft"),
+                run("""
+                        iptables -N DOCKER-USER; iptables -A FORWARD -j DOCKER-USER
+                        nft add rule ip filter DOCKER-USER ct state invalid drop""", CHECK));
+    }
+
+    @Test void legacyRulesThatAreNotCopiedAreNamed() throws IOException {
+        String bypass = "published ports may bypass the rules in ";
+        assertEquals(List.of(bypass + "the table filter of iptables-legacy",
+                bypass + "the table mangle of ip6tables-legacy"), run(
+                "iptables-legacy -A INPUT -j DROP", CHECK, "iptables-legacy -F", CHECK,
+                "ip6tables-legacy -t mangle -A INPUT -j DROP", CHECK));
+    }
+
     /// Returns a script that makes an input chain of nftables, and an empty set `seen`.
     private static String input(String rules) {
         return """
