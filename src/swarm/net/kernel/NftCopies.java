@@ -50,8 +50,9 @@ final class NftCopies {
         }
         List<NftTable> tables = new ArrayList<>();
         for (String name : inputs.keySet()) {
-            tables.add(NftTable.parse(name, Command.run("", "nft", "--stateless",
-                    "--numeric-priority", "list table " + name).orFail(UNREADABLE), inputs.get(name)));
+            String text = Command.run("", "nft", "--stateless", "--numeric-priority",
+                    "list table " + name).orFail(UNREADABLE);
+            tables.add(NftTable.parse(name, text, inputs.get(name)));
         }
         return tables.stream().filter(NftTable::mayDrop).toList();
     }

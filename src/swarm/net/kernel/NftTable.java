@@ -26,14 +26,13 @@ record NftTable(String name, String objects) {
     private static final Pattern IGNORED =
             Pattern.compile("(?m)^.*\\sjump " + Ruleset.NAME + "\n|\t# count \\d+$");
     private static final Pattern WORD = Pattern.compile("[\\w./-]+");
-    /// `reject` is not valid at that hook before Linux 5.11. The groups are quoted text, and the
-    /// kind of the reply.
+    /// `reject` is not valid at that hook before Linux 5.11. Quoted text is the group.
     private static final Pattern REJECT = Pattern.compile(
-            "(\"[^\"\n]*\")|(?<=[\t ])reject(?: with (\\w+) (?:type )?\\S+)?(?=\\s)");
-    /// The head of a set whose members may expire, and these.
+            "(\"[^\"\n]*\")|(?<=[\t ])reject(?: with \\w+ (?:type )?\\S+)?(?=\\s)");
+    /// A set whose members may expire. The groups are its head and its members.
     private static final Pattern EXPIRING =
             Pattern.compile("(?ms)^(\t\t(?:flags \\S*)?timeout\\b[^{}]*\\{)(.*)");
-    /// A member, and the rest up to the next one: in a map that begins with its value.
+    /// A member of a set or a map. The groups are its key with options, and its value and end.
     private static final Pattern MEMBER =
             Pattern.compile("((?:\"[^\"]*\"|[^\",])+?)((?: : [^,]+?)?(?:,| }\n))");
     /// A statement that adds a member without a timeout of its own. The group is the set.
@@ -108,9 +107,9 @@ record NftTable(String name, String objects) {
 
     /// Returns a table that applies these rules to other machines' new connections to some ports.
     NftTable copy(List<RouteTables.Port> ports, PortRules.Host host) {
-        List<String> gate = new ArrayList<>(List.of("chain " + GATE + " {", "ct state != new accept",
-                "fib daddr type != local accept", link("-i lo") + "accept",
-                link("-i " + PortTunnel.DEVICE) + "accept"));
+        List<String> gate = new ArrayList<>(List.of("chain " + GATE + " {",
+                "ct state != new accept", "fib daddr type != local accept",
+                link("-i lo") + "accept", link("-i " + PortTunnel.DEVICE) + "accept"));
         host.outside().forEach(match -> gate.add(link(match) + "goto " + PORTS));
         host.inside().forEach(match -> gate.add(link(match) + "accept"));
         gate.add("goto " + PORTS + "\n}\nchain " + PORTS + " {");
@@ -119,19 +118,17 @@ record NftTable(String name, String objects) {
                         .orElse("") + port.protocol() + " dport " + port.number() + " return"));
         gate.add("accept\n}\n");
         String rules = REJECT.matcher(objects)
-                .replaceAll(found -> found.group(1) == null ? drop(found.group(2)) : "$1");
+                .replaceAll(found -> found.group(1) == null ? drop(found.group()) : "$1");
         return new NftTable(name, String.join("\n", gate) + INPUT.matcher(rules).replaceAll(
                 chain -> "type filter hook prerouting priority "
                         + (PRIORITY - chainsAfter(chain)) + ";$2\njump " + GATE));
     }
 
-    /// Returns the statement for a `reject` with this reply, which may be for only one family.
-    private String drop(String reply) {
-        return switch (name.split(" ")[0] + " " + reply) {
-            case "inet icmp" -> "meta nfproto ipv4 drop";
-            case "inet icmpv6" -> "meta nfproto ipv6 drop";
-            case String _ -> "drop";
-        };
+    /// Returns the statement that replaces a `reject`, whose reply may limit it to one family.
+    private String drop(String reject) {
+        String test = reject.contains(" icmp ") ? "meta nfproto ipv4 "
+                : reject.contains(" icmpv6 ") ? "meta nfproto ipv6 " : "";
+        return name.startsWith("inet ") ? test + "drop" : "drop";
     }
 
     private long chainsAfter(MatchResult chain) {
