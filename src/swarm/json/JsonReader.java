@@ -22,6 +22,7 @@ final class JsonReader {
     private static final char REPLACEMENT = '\ufffd';
 
     private final String text;
+    private final PlainRun plain = new PlainRun();
     /// Index of the next character to read. Never decreases.
     private int at;
     /// Number of open objects and arrays at `at`.
@@ -140,9 +141,7 @@ final class JsonReader {
     private String string(String expected) throws JsonException {
         pass('"', expected);
         int start = at;
-        for (char c = peek(); c != '"' && c != '\\' && c >= ' '; c = peek()) {
-            at++;
-        }
+        at = plain.end(text, at);
         return peek() == '"' ? text.substring(start, at++) : escapedString(start);
     }
 

@@ -22,6 +22,7 @@ final class JsonWriter {
     private static final String NAMES = "\"\\bfnrt";
 
     private final StringBuilder out = new StringBuilder(USUAL_LENGTH);
+    private final PlainRun plain = new PlainRun();
     private final boolean indented;
 
     JsonWriter(boolean indented) {
@@ -80,9 +81,7 @@ final class JsonWriter {
         int at = 0;
         while (at < text.length()) {
             int begin = at;
-            while (at < text.length() && plain(text.charAt(at))) {
-                at++;
-            }
+            at = plain.end(text, at);
             out.append(text.substring(begin, at));
             if (at < text.length()) {
                 int c = text.codePointAt(at);
@@ -91,12 +90,6 @@ final class JsonWriter {
             }
         }
         out.append('"');
-    }
-
-    /// Returns whether the character is copied unchanged. Nearly all are, so
-    /// they are copied in runs.
-    private static boolean plain(char c) {
-        return c >= ' ' && c < 0x7f && c != '"' && c != '\\' && c != '<' && c != '>' && c != '&';
     }
 
     private void escaped(int c) {
