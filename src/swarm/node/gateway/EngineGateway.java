@@ -132,9 +132,10 @@ public final class EngineGateway implements AutoCloseable {
     }
 
     /// Returns the headers of the engine's `/_ping` that list its features;
-    /// empty if it is unavailable.
-    Json.Obj abilities() {
-        return abilities.get();
+    /// empty if it is unavailable. An engine that an agent watches need not be asked.
+    Json.Obj abilities(boolean isWatched) {
+        return api.filter(_ -> isWatched).flatMap(DockerApi::lastPing)
+                .map(EngineGateway::abilitiesIn).orElseGet(abilities::get);
     }
 
     /// Returns the engine's `/info`; empty if it is unavailable.
@@ -198,15 +199,18 @@ public final class EngineGateway implements AutoCloseable {
 
     private Json.Obj ping() {
         try (ClientResponse call = query(TIMEOUTS, "/_ping")) {
-            Headers said = call.response().headers();
-            Json.Obj found = Json.obj();
-            for (String name : ABILITIES) {
-                found = said.has(name) ? found.with(name, said.value(name)) : found;
-            }
-            return found;
+            return abilitiesIn(call.response().headers());
         } catch (IOException unavailable) {
             return Json.obj();
         }
+    }
+
+    private static Json.Obj abilitiesIn(Headers ping) {
+        Json.Obj found = Json.obj();
+        for (String name : ABILITIES) {
+            found = ping.has(name) ? found.with(name, ping.value(name)) : found;
+        }
+        return found;
     }
 
     private Json.Obj object(String target) {

@@ -46,9 +46,9 @@ public final class DockerApi {
     private final Optional<SocketActivation> activation;
     /// Whether an engine has answered since the start of this program. Set by any thread.
     private volatile boolean answered;
-    /// The newest version that the engine supports, such as `1.41`. Empty until it is known, and
-    /// for engines that report none: these use their own newest version. Set by any thread.
-    private volatile String engineVersion = "";
+    /// The headers of the engine's ping, with the newest version that it supports, such as `1.41`.
+    /// An engine that reports none uses its own newest. Empty until known. Set by any thread.
+    private volatile Headers ping = Headers.NONE;
     /// The version in the latest response that had one; empty before that. It outlasts the engine.
     /// Set by any thread.
     private volatile Optional<String> lastVersion = Optional.empty();
@@ -73,6 +73,12 @@ public final class DockerApi {
     /// Returns the newest API version of the engine that has responded last, without a request.
     public Optional<String> lastVersion() {
         return lastVersion;
+    }
+
+    /// Returns the headers of the engine's ping without a request, if they are known. They are
+    /// current only while the engine's events are watched, since their end shows a restart.
+    public Optional<Headers> lastPing() {
+        return Optional.of(ping).filter(said -> said.has(VERSION_HEADER));
     }
 
     /// Sends a request as it is and waits for the head of the response. Uses a new connection,
@@ -226,13 +232,13 @@ public final class DockerApi {
         if (stopped()) {
             throw new ConnectException("the engine was stopped");
         }
-        String known = engineVersion;
-        if (minor(known) < 0) {
-            known = get("/_ping").headers().value(VERSION_HEADER);
-            engineVersion = known;
+        Headers known = ping;
+        if (minor(known.value(VERSION_HEADER)) < 0) {
+            known = get("/_ping").headers();
+            ping = known;
             answered = true;
         }
-        return known;
+        return known.value(VERSION_HEADER);
     }
 
     /// Returns the result of a call without a response, or with one that cannot be read.
@@ -246,7 +252,7 @@ public final class DockerApi {
     /// Forgets the API version and the description, because another engine may respond from now on.
     void forget() {
         info = Optional.empty();
-        engineVersion = "";
+        ping = Headers.NONE;
     }
 
     public static String prefix(String version) {
