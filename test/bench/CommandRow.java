@@ -14,12 +14,16 @@ record CommandRow(Group group, String name, String before, String ours, String d
     /// The operations that are timed at the leader and with our client too.
     private static final List<String> VARIED = List.of("node ls", "service ps", "logs, 100 lines",
             "node update", "stack deploy, unchanged");
+    /// The operations that are timed at the stub too.
+    private static final List<String> STUBBED = List.of("node ls", "service ls", "service ps",
+            "service inspect", "logs, 100 lines", "stack deploy, unchanged");
 
     /// Where a command is given, and with which client. Docker's swarm has only Docker's client.
     enum Group {
         FOLLOWER("Docker's client at a follower"),
         LEADER("Docker's client at the leader"),
-        OWN_CLIENT("our client at a follower");
+        OWN_CLIENT("our client at a follower"),
+        FLOOR("the floor: Docker's client at a stub of our follower, and at Docker's follower");
 
         final String title;
 
@@ -35,6 +39,9 @@ record CommandRow(Group group, String name, String before, String ours, String d
             shortOnes().stream().filter(row -> VARIED.contains(row.name)).forEach(row -> rows.add(
                     new CommandRow(group, row.name, row.before, row.ours, row.docker, row.runs)));
         }
+        // The stub learns its answers from a run that is not timed.
+        shortOnes().stream().filter(row -> STUBBED.contains(row.name)).forEach(row -> rows.add(
+                new CommandRow(Group.FLOOR, row.name, row.ours, row.ours, row.docker, row.runs)));
         rows.addAll(ownOnes());
         rows.addAll(longOnes());
         return rows;
@@ -64,7 +71,7 @@ record CommandRow(Group group, String name, String before, String ours, String d
     }
 
     /// Docker lacks these commands. Its rows do the same with the task's node and container known,
-    /// or with several commands.
+    /// or with several commands. Both copy on the task's host.
     private static List<CommandRow> ownOnes() {
         String found = "few >container";
         String container = "read -r id <container; at_third ";
@@ -74,8 +81,8 @@ record CommandRow(Group group, String name, String before, String ours, String d
                 own("top", "client top few", container + "top $id").after(found),
                 own("stats", "client stats --no-stream few", container + "stats --no-stream $id")
                         .after(found),
-                own("cp, 100 MB", "client cp large few:/tmp", container + "cp large $id:/tmp")
-                        .after(found + "; random 100M large"));
+                own("cp, 100 MB", "client -H $THIRD_API cp large few:/tmp",
+                        container + "cp large $id:/tmp").after(found + "; random 100M large"));
     }
 
     private static CommandRow own(String name, String ours, String docker) {

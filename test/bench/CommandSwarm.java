@@ -18,6 +18,7 @@ import run.TestPaths;
 final class CommandSwarm implements AutoCloseable {
     static final int MANAGERS = 3;
     private static final Path FUNCTIONS = TestPaths.dir().resolve("bench/commands.sh");
+    private static final Path STUB = TestPaths.dir().resolve("bench/stub.py");
 
     private final DockerSwarm engines;
     /// The number of this swarm's first host among the engines.
@@ -25,6 +26,8 @@ final class CommandSwarm implements AutoCloseable {
     private final Optional<Installation> ours;
     private final List<Lab> daemons = new ArrayList<>();
     private final Path dir = TempDirectory.make("swc");
+    /// The stub of our follower; empty for Docker's swarm, and before `furnish`.
+    private Optional<Process> stub = Optional.empty();
     /// The number of scripts so far.
     private int runs;
 
@@ -57,8 +60,12 @@ final class CommandSwarm implements AutoCloseable {
         return run(CommandRow.Group.LEADER, script + "\nready " + hosts).ms();
     }
 
-    /// Creates the services that the rows use.
+    /// Creates the services and the stub that the rows use.
     void furnish() throws IOException {
+        if (ours.isPresent()) {
+            stub = Optional.of(new ProcessBuilder("python3", "-IS", STUB.toString(), dir + "/stub",
+                    api(1).substring("unix://".length())).inheritIO().start());
+        }
         run(CommandRow.Group.LEADER, "furnish");
     }
 
@@ -72,7 +79,8 @@ final class CommandSwarm implements AutoCloseable {
     }
 
     private CommandResult run(CommandRow.Group group, String script) throws IOException {
-        String api = api(group == CommandRow.Group.LEADER ? 0 : 1);
+        String api = group == CommandRow.Group.FLOOR && stub.isPresent() ? "unix://" + dir + "/stub"
+                : api(group == CommandRow.Group.LEADER ? 0 : 1);
         Map<String, String> variables = new TreeMap<>(Map.of("DOCKER_HOST", api, "SWARM_HOST", api,
                 "FIRST_ENGINE", engine(0), "THIRD_ENGINE", engine(2), "THIRD_API", api(2),
                 "ENGINES", engine(0) + " " + engine(1) + " " + engine(2),
@@ -96,6 +104,7 @@ final class CommandSwarm implements AutoCloseable {
     }
 
     @Override public void close() throws IOException {
+        stub.ifPresent(Process::destroy);
         for (Lab daemon : daemons) {
             daemon.kill();
             daemon.close();

@@ -118,7 +118,8 @@ final class CommandsBench {
                 text.append(mean(rows));
             }
         }
-        return found.isEmpty() ? "" : text + "all\n" + mean(List.copyOf(found.keySet()));
+        return found.isEmpty() ? "" : text + "all but the floor\n" + mean(found.keySet().stream()
+                .filter(row -> row.group() != CommandRow.Group.FLOOR).toList());
     }
 
     private String mean(List<CommandRow> rows) {

@@ -62,20 +62,24 @@ final class Forming implements AutoCloseable {
         }
         long usedMs = processorMs();
         long begun = System.nanoTime();
-        form();
+        form(side, figures);
         figures.took(side + ": time", begun);
         Lab.pause(AFTERWARDS);
         figures.add(side + ": processor time", processorMs() - usedMs);
     }
 
-    private void form() throws IOException {
+    private void form(String side, Figures figures) throws IOException {
         String first = engines.net().address(0);
+        long begun = System.nanoTime();
         command(0, "swarm init --advertise-addr " + first);
+        figures.took(side + ": init", begun);
         String manager = command(0, "swarm join-token -q manager");
         String worker = command(0, "swarm join-token -q worker");
         for (int host = 1; host < HOSTS; host++) {
-            String token = host < MANAGERS ? manager : worker;
-            command(host, "swarm join --token " + token + " " + first);
+            boolean isManager = host < MANAGERS;
+            begun = System.nanoTime();
+            command(host, "swarm join --token " + (isManager ? manager : worker) + " " + first);
+            figures.took(side + ": join of a " + (isManager ? "manager" : "worker"), begun);
         }
         StackHosts.await("all nodes are ready", () -> command(0, "node ls").lines()
                 .filter(line -> line.contains(" Ready ")).count() == HOSTS);
