@@ -68,7 +68,7 @@ on() {
     node=$1
     shift
     as "$node" "$JAVA" "-Dswarm.program=${typed:-$0 on $node}" \
-        "-Dswarm.program.manager=$0 on leader" -jar "$top/swarm.jar" "$@"
+        "-Dswarm.program.other=$0 on NODE" -jar "$top/swarm.jar" "$@"
 }
 
 # Says a command as a user of node $1 types it, and runs it.

@@ -29,7 +29,7 @@ final class IgnoredFlags {
         String cause = swarm.obj("Cluster").isEmpty() ? "the swarm's settings may differ"
                 : "the swarm has other settings";
         warn(differing(SettingFlags.SETTINGS),
-                cause + "; change them with `swarm update` on a manager");
+                cause + "; change them with ``swarm update`` on a manager");
         warn(differing(MembershipCommands.NETWORK_FLAGS), cause + "; only a new swarm takes these");
         if (hasOtherAddress()) {
             warn(List.of("--advertise-addr"), "this node advertises " + swarm.str("NodeAddr")
@@ -37,7 +37,7 @@ final class IgnoredFlags {
         }
         if (args.has("availability") && !args.text("availability").equals(availability())) {
             warn(List.of("--availability"), "the node keeps its availability; change it with "
-                    + "`swarm node update` on a manager");
+                    + "``swarm node update`` on a manager");
         }
     }
 

@@ -38,8 +38,8 @@ final class CopyMonitor implements AutoCloseable {
         String file = self.host.dir().path(StateDir.ORIGIN).toAbsolutePath().toString();
         String word = file.contains(" ") ? "'" + file + "'" : file;
         return Optional.of(problem.withRemedy("If this host replaces the original, run `rm " + word
-                + "` on it. If it is a clone beside the original, run `swarm leave --force` on it, "
-                + "and join again."));
+                + "` on it. If it is a clone beside the original, run ``swarm leave --force`` on "
+                + "it, and join again."));
     }
 
     /// Reports the problem, which must precede the agent's first registration, and awaits its end.

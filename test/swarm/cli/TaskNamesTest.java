@@ -159,16 +159,14 @@ class TaskNamesTest {
 
     @Test void adviceKeepsTheTypedDaemonUnlessItIsForAnotherHost() {
         Hints hints = new Hints("swarm", "sudo swarm", false).withDaemon(" -H tcp://m");
-        assertEquals("Run `swarm -H tcp://m leave` here, or `swarm -H tcp://m node rm b`.",
-                hints.spell("Run `swarm leave` here, or `swarm node rm b`."));
-        String elsewhere = "`swarm leave` on b, `swarm unlock` there, `swarm install`, "
-                + "`swarm -H unix:///s leave`";
-        assertEquals(elsewhere, hints.spell(elsewhere));
+        assertEquals("Run `swarm -H tcp://m leave` on this node, or `swarm -H unix:///s leave`.",
+                hints.spell("Run `swarm leave` on this node, or `swarm -H unix:///s leave`."));
+        assertEquals("On b, run `swarm leave`.", hints.spell("On b, run ``swarm leave``."));
     }
 
     @Test void adviceForAManagerNamesNoOtherNodeOfALab() {
-        assertEquals("Run `lab on leader node ls` on a manager, or `lab on 2 leave` here.",
-                new Hints("lab on 2", "", false).withOnManager("lab on leader")
-                        .spell("Run `swarm node ls` on a manager, or `swarm leave` here."));
+        assertEquals("Run `lab on NODE node ls` on a manager, or `lab on 2 leave` here.",
+                new Hints("lab on 2", "", false).withElsewhere("lab on NODE")
+                        .spell("Run ``swarm node ls`` on a manager, or `swarm leave` here."));
     }
 }

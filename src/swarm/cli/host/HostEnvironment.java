@@ -443,7 +443,7 @@ public final class HostEnvironment implements Environment {
         Invocation invocation = Invocation.ofThisProcess();
         Hints hints = root() ? invocation.forRoot(System.getenv())
                 : invocation.forUser(global.fellBack());
-        return hints.withOnManager(System.getProperty("swarm.program.manager", hints.program()))
+        return hints.withElsewhere(System.getProperty("swarm.program.other", hints.program()))
                 .withDaemon(global.typedDaemon());
     }
 

@@ -27,7 +27,7 @@ final class StatusProblems {
             "the tasks on other nodes go on running, but nothing can be changed or moved.";
     /// A locked manager cannot connect, so to the others it looks like a stopped one.
     private static final String UNLOCK =
-            " After each start a manager is locked, until you run `swarm unlock` there.";
+            " After each start a manager is locked, until you run ``swarm unlock`` there.";
 
     private final SwarmState state;
     /// By id, in the order of the table.

@@ -70,7 +70,7 @@ public final class Messages {
                 + ". " + needed + " of " + managers + " managers are needed, " + here
                 + (here == 1 ? " is" : " are") + " online.").withRemedy("Restart the daemon on at "
                 + "least " + (needed - here) + " of the missing managers"
-                + (autolock ? ", and run `swarm unlock` there; " : "; ") + ALONE + ".");
+                + (autolock ? ", and run ``swarm unlock`` there; " : "; ") + ALONE + ".");
     }
 
     /// This manager has no quorum, although the `running` ones receive its messages. They may well
@@ -79,14 +79,14 @@ public final class Messages {
         return Problem.Kind.NO_LEADER.of(NO_LEADER + " This manager reaches "
                 + String.join(", ", running) + ", but gets no reply.").withRemedy("Check that the "
                 + "other managers can connect to this one at " + addr + "/tcp, and run "
-                + "`swarm status` there.");
+                + "``swarm status`` there.");
     }
 
     /// The answer of a manager whose swarm goes on in another epoch, to every request. `why` is the
     /// cause.
     public static Problem superseded(String why, NodeId self) {
         return Problem.Kind.SPLIT.of(why + ", so this node is no longer a manager.")
-                .withRemedy("Run `swarm node promote " + self + "` on a manager. To keep it as a "
+                .withRemedy("Run ``swarm node promote " + self + "`` on a manager. To keep it as a "
                         + "worker, run `swarm leave --force` here, and join again.");
     }
 

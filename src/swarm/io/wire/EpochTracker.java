@@ -88,8 +88,8 @@ public final class EpochTracker {
                         + rival.getKey() + " in epoch " + rival.getValue().epoch().number() + " ("
                         + cause(saved.epoch(), rival.getValue().epoch()) + "). The two sides "
                         + "refuse each other.").withRemedy("To end either one, keep its changes "
-                        + "with `swarm backup split.backup` on one of its managers. Then run "
-                        + "`swarm leave --force` on its nodes, and join them to the other."));
+                        + "with ``swarm backup split.backup`` on one of its managers. Then run "
+                        + "``swarm leave --force`` on its nodes, and join them to the other."));
     }
 
     /// A rival without a leader that has not decided yet may be about to end.

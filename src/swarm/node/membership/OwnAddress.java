@@ -102,7 +102,7 @@ public record OwnAddress(HostPort advertised, boolean wasOwn) {
 
     /// The same for a worker that reaches no manager.
     public Optional<Problem> ofWorker() {
-        return problem("if the managers have moved too, run `swarm join-token worker` on one of "
+        return problem("if the managers have moved too, run ``swarm join-token worker`` on one of "
                 + "them, and its command here", false);
     }
 
