@@ -61,15 +61,16 @@ final class RunJob {
                 return INTERRUPTED;
             }
             CommandException.unless(streams.failure());
-            CommandException.unless(streams.cut().isEmpty() ? "" : "it has ended with status "
-                    + status + ", but its output is incomplete: " + streams.cut());
+            String missed = streams.missed();
+            CommandException.unless(missed.isEmpty() ? ""
+                    : "it has ended with status " + status + ", but " + missed);
             return status;
         }
     }
 
     /// Takes one look at the task, and waits until the next is due.
     private boolean hasEnded(RunStreams streams) throws CommandException {
-        boolean wasCut = !streams.cut().isEmpty();
+        boolean wasCut = streams.isCut();
         List<Json.Obj> tasks = ServiceTasks.of(context, name).all();
         task = tasks.stream().filter(each -> task.isEmpty() || each.str("ID").equals(id()))
                 .findFirst().orElse(task);

@@ -1,49 +1,70 @@
 package swarm.cli;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Optional;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
+import swarm.cli.command.Environment;
+import swarm.http.Headers;
 import swarm.io.engine.LogFrame;
+import swarm.json.Json;
 import swarm.runtime.Time;
 
 /// Passes standard input to the container of `service run`, and prints the container's output.
+/// An output whose connection breaks is resumed behind the last frame that was printed.
+///
+/// A pipe is passed only with `-i`, as by `docker run`; it may hold the rest of a script.
 ///
 /// An edge. Each direction has a thread, so a stalled pipe does not keep the command's own thread
 /// from noticing an interrupt.
 final class RunStreams implements AutoCloseable {
     private static final int PART_BYTES = 64 << 10;
     private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 409;
     private static final int UNAVAILABLE = 503;
+    private static final String ADVICE = "add -i to pass it, or </dev/null";
 
     private final CommandContext context;
     private final InputStream input;
+    /// The pipe that is not passed, or an empty stream; and its number of bytes at the start.
+    private final InputStream withheld;
+    private final int withheldBytes;
     private final byte[] part = new byte[PART_BYTES];
-    /// The thread that prints; empty before [#attach].
+    /// The path of the container's streams; "" before [#attach].
+    private String path = "";
+    /// The thread that prints what the latest connection delivers; empty before [#attach].
     private Optional<Thread> printer = Optional.empty();
-    /// Whether a byte of input was read. Set by the thread that sends it.
-    private volatile boolean hasInput;
-    /// Why attaching, reading input or writing output has failed; else "". Any thread sets it.
+    /// The bytes of the frames that were printed, and whether these are all. Set by the printer.
+    private volatile long printedBytes;
+    private volatile boolean isWhole;
+    /// Why the command must be stopped; "" if it may continue. Any thread sets it.
     private volatile String failure = "";
-    /// Why the container's output has broken off; "" if it has not. Set by the printer.
-    private volatile String cut = "";
+    /// Why the node cannot deliver the rest of the output; "" unless it has said so.
+    private String cut = "";
 
     RunStreams(CommandContext context) {
+        Environment.Input given = context.environment.input();
+        boolean withholds = given.isPipe() && !context.args.isSet("interactive");
         this.context = context;
-        this.input = context.environment.input();
+        this.input = withholds ? InputStream.nullInputStream() : given.bytes();
+        this.withheld = withholds ? given.bytes() : InputStream.nullInputStream();
+        this.withheldBytes = available(withheld);
+        if (withholds) {
+            context.environment.printError(
+                    "WARNING: the command gets no input from this pipe; " + ADVICE + ".\n");
+        }
     }
 
     /// Connects to a container that waits for its client, and is then started. Throws if its node
     /// was not reached. Any other error is a [#failure], because a second connection would find
     /// the container's input closed.
     void attach(String container) throws CommandException {
+        path = "/containers/" + container + "/run";
         try {
-            InputStream output =
-                    context.converse("/containers/" + container + "/run", this::readInput).body();
-            printer = Optional.of(
-                    Thread.ofPlatform().daemon().name("output").start(() -> printAll(output)));
+            startPrinter(context.converse(path, this::readInput).body());
         } catch (CommandException refused) {
             if (refused.answered == UNAVAILABLE) {
                 throw refused;
@@ -56,28 +77,69 @@ final class RunStreams implements AutoCloseable {
     }
 
     /// Waits for the end of the output for at most this time. Returns false if it had already ended
-    /// or has not begun.
-    boolean follow(long ms) {
-        Optional<Thread> running = printer.filter(Thread::isAlive);
-        running.ifPresent(thread -> Time.awaitEnd(thread, ms));
-        return running.isPresent();
+    /// or has not begun. Throws if a broken connection cannot be replaced yet.
+    boolean follow(long ms) throws CommandException {
+        if (printer.isEmpty() || hasEnded()) {
+            return false;
+        }
+        if (Time.awaitEnd(printer.get(), ms) && !hasEnded()) {
+            resume();
+        }
+        return true;
     }
 
-    /// Returns why the command must be stopped; "" if it may continue.
     String failure() {
-        boolean lacksInput = failure.isEmpty() && hasInput && !cut.isEmpty();
-        return lacksInput ? "its input and output may be incomplete: " + cut : failure;
+        return failure;
     }
 
-    String cut() {
-        return cut;
+    boolean isCut() {
+        return !cut.isEmpty();
+    }
+
+    /// Returns what a command that has ended has missed; "" if nothing.
+    String missed() {
+        if (isCut()) {
+            return "its input or output is incomplete: " + cut;
+        }
+        return available(withheld) > withheldBytes
+                ? "it did not get the input that has arrived in its pipe; " + ADVICE : "";
+    }
+
+    private boolean hasEnded() {
+        return isWhole || isCut() || !failure.isEmpty();
+    }
+
+    private void resume() throws CommandException {
+        try {
+            startPrinter(context.ask("GET", path + "?from=" + printedBytes, Json.NULL, Headers.NONE)
+                    .body());
+        } catch (CommandException refused) {
+            if (RunJob.mayPass(refused)) {
+                throw refused;
+            } else if (refused.answered == CONFLICT) {
+                failure = refused.error;
+            } else {
+                cut = refused.error;
+            }
+        }
+    }
+
+    private void startPrinter(InputStream output) {
+        printer = Optional.of(
+                Thread.ofPlatform().daemon().name("output").start(() -> printAll(output)));
+    }
+
+    private static int available(InputStream pipe) {
+        try {
+            return pipe.available();
+        } catch (IOException closed) {
+            return 0;
+        }
     }
 
     private byte[] readInput() throws IOException {
         try {
-            int count = Math.max(0, input.read(part));
-            hasInput |= count > 0;
-            return Arrays.copyOf(part, count);
+            return Arrays.copyOf(part, Math.max(0, input.read(part)));
         } catch (IOException unreadable) {
             failure = "cannot read standard input: " + unreadable.getMessage();
             throw unreadable;
@@ -85,19 +147,23 @@ final class RunStreams implements AutoCloseable {
     }
 
     private void printAll(InputStream output) {
-        try {
-            LogReader.copy(output, this::print);
-        } catch (CommandException broken) {
-            cut = failure.isEmpty() ? broken.getMessage() : "";
+        try (InputStream frames = new BufferedInputStream(output)) {
+            for (var next = LogFrame.read(frames); next.isPresent(); next = LogFrame.read(frames)) {
+                print(next.get());
+            }
+            isWhole = true;
+        } catch (IOException broken) {
+            // `follow` resumes the output, unless `print` has failed.
         }
     }
 
-    private void print(LogFrame frame) throws CommandException {
+    private void print(LogFrame frame) throws IOException {
         try {
             context.environment.writeOrFail(frame.stream() == LogFrame.STDERR, frame.line());
+            printedBytes += LogFrame.HEAD_BYTES + frame.line().length;
         } catch (IOException failed) {
             failure = "cannot write its output: " + failed.getMessage();
-            throw CommandException.of(failure);
+            throw failed;
         }
     }
 

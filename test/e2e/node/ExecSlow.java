@@ -120,19 +120,66 @@ class ExecSlow {
                 .docker("ps", "--all", "--quiet", "--filter", "name=-run-").ok().text().isEmpty());
     }
 
-    /// Returns what a script prints, in which `run` runs a command of the service.
+    /// Returns what a script prints, in which `run` stands for `swarm service run`.
     private static String withRun(String script) throws IOException {
         Lab manager = cluster.node(1);
         return manager.shell("run() { SWARM_HOST=" + manager.host() + " " + Lab.java() + " -jar "
-                + TestPaths.jar() + " service run web \"$@\"; }\n" + script).ok().text();
+                + TestPaths.jar() + " service run \"$@\"; }\n" + script).ok().text();
     }
 
     @Test void oneOffCommandGetsItsInputAsBytes(@TempDir Path dir) throws IOException {
         withRun("cd " + dir + "; { head -c 3000000 /dev/urandom; printf '%20000s\\n'; } >sent\n"
-                + "run cat <sent >back && cmp sent back");
-        assertEquals("y\n0", withRun("yes | run head -n 1; echo $?"));
-        assertEquals("0", withRun("run wc -c <&-"));
-        assertEquals("done", withRun("cd " + dir + "; mkfifo open; run echo done <>open"));
+                + "run web cat <sent >back && cmp sent back");
+        assertEquals("y\n0", withRun("yes | run -i web head -n 1; echo $?"));
+        assertEquals("0", withRun("run web wc -c <&-"));
+        assertEquals("done", withRun("cd " + dir + "; mkfifo open; run -i web echo done <>open"));
+    }
+
+    @Test void oneOffCommandLeavesAListToItsLoop(@TempDir Path dir) throws IOException {
+        String loop = "loop() { while read -r word; do run web echo $word; done; }\n";
+        assertEquals("1\n2\n1\n2",
+                withRun(loop + "cd " + dir + "; seq 2 >list; loop <list; cat list | loop"));
+    }
+
+    /// Starts a command that prints a line, and another one after [#release].
+    private static Process held(String options) throws IOException {
+        Process client = new ProcessBuilder("sh", "-c", "exec " + Lab.java() + " -jar "
+                + TestPaths.jar() + " -H " + cluster.node(1).host() + " service run " + options
+                + " web sh -c 'echo 1; until [ -e /go ]; do sleep 0.1; done; echo 2'").start();
+        assertEquals("1", client.inputReader().readLine());
+        return client;
+    }
+
+    private static void release() throws IOException {
+        String container =
+                cluster.engine(WORKER).docker("ps", "-q", "-f", "name=-run-").ok().text();
+        // The container may end before `touch` does.
+        cluster.engine(WORKER).docker("exec", container, "touch", "/go");
+    }
+
+    private static void restart(int node) throws IOException {
+        cluster.node(node).kill();
+        cluster.start(node);
+        awaitReachable();
+    }
+
+    @Test void oneOffCommandOutlivesItsLeaderUnlessItsInputIsCut() throws IOException {
+        Process whole = held("</dev/null");
+        Process reading = held("-i");
+        restart(cluster.leader(1).orElseThrow());
+        assertFails(reading, "has cut its input");
+        release();
+        assertEquals(List.of("2"), whole.inputReader().lines().toList());
+        assertEquals(0, whole.onExit().join().exitValue());
+        Lab.await("the output is deleted",
+                () -> cluster.node(WORKER).state().resolve("output").toFile().list().length == 0);
+    }
+
+    @Test void oneOffCommandFailsIfItsNodeHasMissedOutput() throws IOException {
+        Process client = held("</dev/null");
+        restart(WORKER);
+        release();
+        assertFails(client, "incomplete: the daemon of its node was restarted");
     }
 
     /// A manager of 0.14.0 passes the request of `service run` to its engine.
@@ -147,7 +194,7 @@ class ExecSlow {
 
     /// The engine buffers 1.3 MB. A command can end with a little more unread, which is dropped.
     @Test void readerThatWaitsForTheEndOfAOneOffCommandLosesNothing() throws IOException {
-        assertEquals("30000000", withRun("run head -c 30000000 /dev/zero </dev/null | { "
+        assertEquals("30000000", withRun("run web head -c 30000000 /dev/zero </dev/null | { "
                 + "until docker -H " + cluster.node(1).host() + " service ls | grep -q "
                 + "'1/1 completed'; do sleep 0.1; done; wc -c; }"));
     }
@@ -169,9 +216,7 @@ class ExecSlow {
     @Test void execFailsIfTheTasksDaemonEnds() throws IOException {
         List<Process> clients = List.of(begun(0, "exec web.1 " + ROWS),
                 begun(1, "exec -t web.1 " + ROWS));
-        cluster.node(WORKER).kill();
-        cluster.start(WORKER);
-        awaitReachable();
+        restart(WORKER);
         for (Process client : clients) {
             assertFails(client, "the connection to the container was lost");
         }

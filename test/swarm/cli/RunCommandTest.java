@@ -1,6 +1,7 @@
 package swarm.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,8 +10,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +45,10 @@ class RunCommandTest {
     /// The answer to the request for the container's streams.
     private int status = 200;
     private byte[] output = log();
+    /// The number of its bytes that one connection delivers before it breaks.
+    private int cutAfter = Integer.MAX_VALUE;
+    /// The refusals of the next requests for the rest of the output.
+    private final List<ApiResponse> refusals = new ArrayList<>();
     /// The input of each such request.
     private final List<String> inputs = new ArrayList<>();
     /// The containers that have had such a request.
@@ -71,7 +77,15 @@ class RunCommandTest {
         if (target.endsWith("/run")) {
             inputs.add(body.asStr());
             attached.add(target.split("/")[3]);
-            return new Environment.Answer(status, new ByteArrayInputStream(output), "");
+            return outputFrom(0);
+        }
+        if (target.contains("/run?from=") && refusals.isEmpty()) {
+            return outputFrom(Integer.parseInt(target.split("=")[1]));
+        }
+        if (target.contains("/run?from=")) {
+            ApiResponse refusal = refusals.removeFirst();
+            return new Environment.Answer(refusal.status(),
+                    new ByteArrayInputStream(refusal.body()), "");
         }
         job = target.endsWith("/create") ? body.asObj() : job;
         if (!target.contains("/tasks?") || !target.contains("-run-")) {
@@ -87,6 +101,11 @@ class RunCommandTest {
         Json tasks = Json.parseOrNull(site.swarm.ask(method, target, body, headers).bytes());
         String shown = new Json.Arr(tasks.asArr().stream().map(this::held).toList()).text();
         return new Environment.Answer(200, new ByteArrayInputStream(shown.getBytes(UTF_8)), "");
+    }
+
+    private Environment.Answer outputFrom(int position) {
+        return new Environment.Answer(status, new ByteArrayInputStream(output, position,
+                Math.min(cutAfter, output.length - position)), "");
     }
 
     /// Shows a task as starting until its container, which has the task's id, has a client.
@@ -134,7 +153,7 @@ class RunCommandTest {
         world.pipe = Optional.of(new ByteArrayInputStream(new byte[] {'x', -1}));
         output = log("a", "!b", "c");
         program = task -> exit(task, 7);
-        run(7, "db load");
+        run(7, "-i db load");
         assertEquals(List.of("x\377"), inputs);
         assertEquals("a\nc\n !b\n", world.out + " " + world.err);
     }
@@ -144,7 +163,7 @@ class RunCommandTest {
         world.pipe = Optional.of(InputStream.nullInputStream());
         world.pipe.get().close();
         program = _ -> { };
-        run(125, "db load");
+        run(125, "-i db load");
         assertSaid("cannot read standard input: Stream closed");
     }
 
@@ -171,20 +190,47 @@ class RunCommandTest {
         reader.release();
     }
 
+    @Test void outputIsResumedBehindItsLastWholeFrame() {
+        site.create("db", ROWS);
+        output = log("a", "b", "c");
+        cutAfter = log("a").length + 2;
+        refusals.add(ApiResponse.error(503, "no leader"));
+        run(0, "db dump");
+        assertEquals("a\nb\nc\n", world.out.toString() + world.err);
+    }
+
     @Test void commandOutlivesItsOutputButNotItsInput() {
         site.create("db", ROWS);
-        output = Arrays.copyOf(log("row"), 9);
+        output = log("row");
+        cutAfter = 9;
         program = task -> {
             if (!world.err.isEmpty()) {
                 exit(task, 0);
             }
         };
+        refusals.add(ApiResponse.error(410, "restarted"));
         run(125, "db migrate");
-        assertSaid("it has ended with status 0, but its output is incomplete");
-        world.pipe = Optional.of(new ByteArrayInputStream(new byte[1]));
+        assertSaid("it has ended with status 0, but its input or output is incomplete: restarted");
         program = _ -> { };
+        refusals.add(ApiResponse.error(409, "its input was cut"));
         run(125, "db load");
-        assertSaid("its input and output may be incomplete");
+        assertSaid("its input was cut");
+    }
+
+    @Test void pipeIsLeftToTheScriptUnlessItIsAskedFor() throws IOException {
+        site.create("db", ROWS);
+        PipedOutputStream writer = new PipedOutputStream();
+        world.pipe = Optional.of(new PipedInputStream(writer));
+        writer.write('x');
+        run(0, "db migrate");
+        assertSaid("the command gets no input from this pipe; add -i");
+        program = task -> {
+            assertDoesNotThrow(() -> writer.write('y'));
+            exit(task, 0);
+        };
+        run(125, "db load");
+        assertSaid("status 0, but it did not get the input that has arrived in its pipe");
+        assertEquals(List.of("", ""), inputs);
     }
 
     @Test void nodeThatCannotPassTheStreamsGetsNoJob() {

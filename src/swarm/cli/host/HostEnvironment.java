@@ -190,21 +190,9 @@ public final class HostEnvironment implements Environment {
         (error ? rawError : rawOutput).write(bytes);
     }
 
-    /// `nohup` replaces a terminal with /dev/null, opened only for writing. If the descriptor is
-    /// closed, the JVM's first file gets its number.
     @Override
-    public InputStream input() {
-        boolean isNone = interactive() || isInput(Path.of("/dev/null"))
-                || isInput(Path.of(System.getProperty("java.home"), "lib", "modules"));
-        return isNone ? InputStream.nullInputStream() : System.in;
-    }
-
-    private static boolean isInput(Path file) {
-        try {
-            return Files.isSameFile(Path.of("/dev/stdin"), file);
-        } catch (IOException unknown) {
-            return false;
-        }
+    public Input input() {
+        return StandardInput.open(interactive());
     }
 
     @Override

@@ -17,7 +17,7 @@ public record LogFrame(int stream, byte[] line) {
     public static final int STDERR = 2;
     /// An error of the stream itself. Clients stop reading after it.
     public static final int SYSTEM_ERROR = 3;
-    private static final int HEAD_BYTES = 8;
+    public static final int HEAD_BYTES = 8;
     private static final int LENGTH_AT = 4;
     /// Docker splits lines at 16 KiB, others do not. Lines longer than this are truncated.
     static final int LINE_BYTES_MAX = 1 << 20;

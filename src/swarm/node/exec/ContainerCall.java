@@ -23,6 +23,7 @@ public record ContainerCall(String version, String container, String exec, Strin
             VERSION + "/containers/([\\w.-]+)/(json|logs|top|stats|archive|exec|run)(\\?.*|)");
     private static final Pattern OF_EXEC = Pattern.compile(
             VERSION + "/exec/([0-9a-f]{64})([0-9a-f]{64})/(start|resize|json)(\\?.*|)");
+    private static final Pattern FROM = Pattern.compile("\\?from=([0-9]{1,18})");
     /// An id as `docker ps` shows it, or longer. A shorter prefix could be the name of a service,
     /// which `docker inspect` finds only if there is no such container.
     private static final Pattern ID = Pattern.compile("[0-9a-f]{12,64}");
@@ -56,6 +57,12 @@ public record ContainerCall(String version, String container, String exec, Strin
     /// Returns whether this is the call of `service run`, which a node serves and no engine knows.
     public boolean isRun() {
         return operation.equals("run");
+    }
+
+    /// Returns the position at which such a call continues the output; empty for any other call.
+    Optional<Long> resumesAt() {
+        return Optional.of(FROM.matcher(query)).filter(from -> isRun() && from.matches())
+                .map(from -> Long.parseLong(from.group(1)));
     }
 
     private boolean names(Task task) {

@@ -50,6 +50,8 @@ public record ContainerServer(Optional<DockerEngine> docker, Predicate<Container
         exchange.retarget(version(engine.api(), call) + call.engineTarget(container.id()));
         if (call.operation().equals("exec")) {
             createExec(exchange, engine.api(), container);
+        } else if (call.resumesAt().isPresent()) {
+            engine.attachments().resume(exchange, container.id(), call.resumesAt().get());
         } else if (call.isRun() && container.state() != Container.State.CREATED) {
             throw new HttpException(409, "its container was started by another client");
         } else if (call.isRun()) {

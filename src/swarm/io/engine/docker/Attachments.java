@@ -4,13 +4,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.SocketException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.http.ClientResponse;
 import swarm.http.Exchange;
 import swarm.http.Headers;
+import swarm.http.HttpException;
 import swarm.http.Timeouts;
+import swarm.io.disk.Directories;
 import swarm.io.engine.LogFrame;
 import swarm.runtime.Time;
 
@@ -20,6 +25,7 @@ import swarm.runtime.Time;
 ///
 /// The output passes through a [Spool], because the engine drops what it cannot deliver within two
 /// seconds of a container's exit. (moby daemon/monitor.go, handleContainerExit)
+/// The spool lasts as long as the container, so a client can resume the output, but not the input.
 public final class Attachments {
     /// A command may be silent for any time.
     private static final Timeouts STREAM = new Timeouts(2_000, 120_000, 0);
@@ -28,8 +34,10 @@ public final class Attachments {
 
     private final DockerApi api;
     private final Path spools;
-    /// The ids of the containers whose output is being received. Guarded by this.
-    private final TreeSet<String> attached = new TreeSet<>();
+    /// The spools that are being written, by the ids of their containers. Guarded by this.
+    private final TreeMap<String, Spool> attached = new TreeMap<>();
+    /// Those of these containers whose input has not reached its end. Guarded by this.
+    private final TreeSet<String> reading = new TreeSet<>();
 
     Attachments(DockerApi api, Path spools) {
         this.api = api;
@@ -38,75 +46,107 @@ public final class Attachments {
 
     /// Serves a client until the end of the container's output.
     public void serve(Exchange exchange, String id) throws IOException {
-        try (Spool spool = new Spool(spools)) {
-            ClientResponse streams = post(id, "attach?stream=1&stdin=1&stdout=1&stderr=1");
-            Thread.ofPlatform().daemon().name("run-output")
-                    .start(() -> receive(id, streams, spool));
-            OutputStream client = exchange.stream(200, Headers.NONE);
-            exchange.inBackground(() -> passInput(exchange.body(), streams));
-            spool.transferTo(client);
+        Files.createDirectories(spools, Directories.OWNER_ONLY);
+        Spool spool = new Spool(Files.createDirectory(spools.resolve(id)));
+        ClientResponse streams = post(id, "attach?stream=1&stdin=1&stdout=1&stderr=1");
+        ClientResponse exit;
+        try {
+            exit = post(id, "wait?condition=next-exit");
+        } catch (IOException lost) {
+            streams.close();
+            throw lost;
         }
+        onAttached(id, spool);
+        Thread.ofPlatform().daemon().name("run-output").start(() -> {
+            spool.finish(receive(streams, exit, spool));
+            onDetached(id);
+        });
+        OutputStream client = exchange.stream(200, Headers.NONE);
+        exchange.inBackground(() -> passInput(id, exchange.body(), streams));
+        spool.transferTo(client, 0);
+    }
+
+    /// Serves the rest of the output to a client that has received this many bytes of it.
+    public void resume(Exchange exchange, String id, long from) throws IOException {
+        Spool spool = resumable(id);
+        String loss = spool.lossFrom(from);
+        if (!loss.isEmpty()) {
+            throw new HttpException(410, loss);
+        }
+        spool.transferTo(exchange.stream(200, Headers.NONE), from);
     }
 
     /// Returns whether a container may be started, after a short wait for its client.
     synchronized boolean await(String id) {
-        return Time.await(this, Time.now() + START_WAIT_MS, () -> attached.contains(id));
+        return Time.await(this, Time.now() + START_WAIT_MS, () -> attached.containsKey(id));
     }
 
-    private synchronized void onAttached(String id) {
-        attached.add(id);
+    /// Deletes the spools of the containers that were removed.
+    void sweep() throws IOException {
+        if (Files.exists(spools)) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(spools)) {
+                for (Path dir : all) {
+                    if (api.ask("/containers/" + dir.getFileName() + "/json").status() == 404) {
+                        Directories.delete(dir);
+                    }
+                }
+            }
+        }
+    }
+
+    private synchronized Spool resumable(String id) throws IOException {
+        if (reading.contains(id)) {
+            throw new HttpException(409, "a new leader or a daemon's restart has cut its input; "
+                    + "it was stopped, and may have run in part");
+        }
+        return attached.containsKey(id) ? attached.get(id) : Spool.ended(spools.resolve(id));
+    }
+
+    private synchronized void onAttached(String id, Spool spool) {
+        attached.put(id, spool);
+        reading.add(id);
         notifyAll();
+    }
+
+    private synchronized void onInputEnded(String id) {
+        reading.remove(id);
     }
 
     private synchronized void onDetached(String id) {
         attached.remove(id);
+        reading.remove(id);
     }
 
     /// An input that breaks off gets no end, because the command would take its part for the whole.
-    private static void passInput(InputStream input, ClientResponse streams) throws IOException {
-        int first = -1;
-        try {
-            first = input.read();
-        } finally {
-            if (first < 0) {
-                streams.shutdownOutput();
-            }
-        }
-        if (first >= 0) {
-            streams.output().write(first);
-            input.transferTo(streams.output());
-            streams.shutdownOutput();
-        }
+    private void passInput(String id, InputStream input, ClientResponse streams)
+            throws IOException {
+        input.transferTo(streams.output());
+        onInputEnded(id);
+        streams.shutdownOutput();
     }
 
-    /// The streams also end if the engine is killed. Only its report of the exit proves them whole.
-    private void receive(String id, ClientResponse streams, Spool spool) {
-        try (streams; ClientResponse exit = post(id, "wait?condition=next-exit")) {
-            onAttached(id);
-            if (copy(streams, spool)) {
-                exit.transferTo(OutputStream.nullOutputStream());
-                spool.finish(new byte[0]);
-            }
+    /// Fills the spool, and returns why output is lost; "" if none is. The streams also end if the
+    /// engine is killed. Only its report of the exit proves them whole.
+    private String receive(ClientResponse streams, ClientResponse exit, Spool spool) {
+        try (streams; exit) {
+            copy(streams, spool);
+            exit.transferTo(OutputStream.nullOutputStream());
+            return "";
         } catch (IOException lost) {
-            spool.finish(LogFrame.error("the engine was lost: " + lost.getMessage()).bytes());
-        } finally {
-            onDetached(id);
+            return "the engine was lost: " + lost.getMessage();
         }
     }
 
-    /// Returns whether the spool has taken all output. Otherwise the rest is dropped, since closing
-    /// the streams would end the command's input.
-    private boolean copy(ClientResponse streams, Spool spool) throws IOException {
+    /// Output that the spool refuses is dropped, since closing the streams would end the input.
+    private void copy(ClientResponse streams, Spool spool) throws IOException {
         for (Optional<LogFrame> frame = next(streams); frame.isPresent(); frame = next(streams)) {
             try {
                 spool.put(frame.get().bytes());
-            } catch (IOException fullOrClosed) {
-                spool.finish(LogFrame.error(String.valueOf(fullOrClosed.getMessage())).bytes());
+            } catch (IOException full) {
+                spool.finish(String.valueOf(full.getMessage()));
                 streams.transferTo(OutputStream.nullOutputStream());
-                return false;
             }
         }
-        return true;
     }
 
     /// The engine resets a connection with unread input. A unix socket has delivered all by then.

@@ -1,78 +1,117 @@
 package swarm.io.engine.docker;
 
-import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Optional;
 import swarm.runtime.Time;
 
-/// A pipe between two threads whose writer never waits for its reader. The unread bytes are in a
-/// file without a name, which may take half of the disk's free space.
-final class Spool implements Closeable {
+/// A pipe on disk whose writer never waits, and whose reader may return to a recent position. It
+/// may take half of the disk's free space.
+///
+/// The bytes are in the files `0`, `1`, ... of a directory, [#FILE_BYTES] in each. A file is
+/// deleted when the reader has finished the next one. The file `end` has the number of all bytes,
+/// or the cause of their loss. A crash leaves no `end` or a short file, and both are a loss.
+final class Spool {
+    /// More than the connections to a client hold, which is what a cut loses.
+    static final int FILE_BYTES = 32 << 20;
     private static final int PART_BYTES = 64 << 10;
 
-    private final FileStore disk;
-    private final FileChannel file;
-    /// The positions of the unread bytes; both 0 if there are none. Guarded by this.
+    private final Path dir;
+    /// The positions of the first byte that is kept, and behind the last. Guarded by this.
     private long start;
     private long end;
-    /// The bytes that follow those in the file; empty until the writer has ended. Guarded by this.
-    private Optional<byte[]> last = Optional.empty();
+    /// Empty until the writer has ended; then why bytes are lost, or "". Guarded by this.
+    private Optional<String> loss = Optional.empty();
 
-    Spool(Path dir) throws IOException {
-        this.disk = Files.getFileStore(dir);
-        this.file = FileChannel.open(Files.createTempFile(dir, "spool", ""),
-                StandardOpenOption.READ, StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
+    /// Starts a spool in an empty directory.
+    Spool(Path dir) {
+        this.dir = dir;
     }
 
-    /// Adds all of the bytes, or throws and adds none.
+    /// Opens a spool whose writer is gone.
+    static Spool ended(Path dir) throws IOException {
+        Spool spool = new Spool(dir);
+        String note = Files.exists(dir.resolve("end")) ? Files.readString(dir.resolve("end")) : "";
+        boolean isWhole = note.matches("\\d{1,18}");
+        spool.end = isWhole ? Long.parseLong(note) : 0;
+        spool.loss = Optional.of(isWhole ? ""
+                : note.isEmpty() ? "the daemon of its node was restarted" : note);
+        return spool;
+    }
+
     synchronized void put(byte[] bytes) throws IOException {
-        if (end > disk.getUsableSpace()) {
+        if (end - start > dir.toFile().getUsableSpace()) {
             throw new IOException("the unread output fills half of the node's free disk space");
         }
-        for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining();) {
-            file.write(rest, end + rest.position());
+        for (int done = 0; done < bytes.length;) {
+            int count = (int) Math.min(bytes.length - done, FILE_BYTES - end % FILE_BYTES);
+            Files.write(file(end), Arrays.copyOfRange(bytes, done, done + count),
+                    StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            done += count;
+            end += count;
         }
-        end += bytes.length;
         notifyAll();
     }
 
-    /// Adds the last bytes, which need no room on the disk.
-    synchronized void finish(byte[] bytes) {
-        last = Optional.of(bytes);
+    /// Ends the spool. `cause` tells why bytes are lost, and is "" if none is.
+    synchronized void finish(String cause) {
+        String first = loss.filter(earlier -> !earlier.isEmpty()).orElse(cause);
+        try {
+            Files.writeString(dir.resolve("end"), first.isEmpty() ? Long.toString(end) : first);
+            loss = Optional.of(first);
+        } catch (IOException full) {
+            loss = Optional.of("its node cannot store the output: " + full.getMessage());
+        }
         notifyAll();
     }
 
-    /// Copies the bytes as they are added, up to the last ones.
-    void transferTo(OutputStream out) throws IOException {
-        ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
-        while (take(part)) {
-            out.write(part.array(), 0, part.position());
-        }
-        out.write(last.orElseThrow(() -> new IOException("interrupted")));
+    /// Returns why a reader cannot get all bytes from this position on; "" if it can.
+    synchronized String lossFrom(long position) {
+        return position < start ? "its node no longer has that output" : loss.orElse("");
     }
 
-    private synchronized boolean take(ByteBuffer part) throws IOException {
-        Time.await(this, Long.MAX_VALUE, () -> start < end || last.isPresent());
-        if (start == end) {
-            return false;
+    /// Copies the bytes from a position on, as they are added. Throws if one is lost.
+    void transferTo(OutputStream out, long from) throws IOException {
+        long position = from;
+        for (byte[] part = take(position); part.length > 0; part = take(position)) {
+            out.write(part);
+            position += part.length;
         }
-        start += file.read(part.clear().limit((int) Math.min(PART_BYTES, end - start)), start);
-        if (start == end) {
-            start = 0;
-            end = 0;
-        }
-        return true;
     }
 
-    @Override public void close() throws IOException {
-        file.close();
+    /// Waits for the bytes at a position. Returns none at the end.
+    private synchronized byte[] take(long position) throws IOException {
+        boolean isReady =
+                Time.await(this, Long.MAX_VALUE, () -> position < end || loss.isPresent());
+        if (!isReady || !lossFrom(position).isEmpty()) {
+            throw new IOException("the output is cut off");
+        }
+        for (; start + 2L * FILE_BYTES <= position; start += FILE_BYTES) {
+            Files.deleteIfExists(file(start));
+        }
+        return position < end ? read(position) : new byte[0];
+    }
+
+    private byte[] read(long position) throws IOException {
+        try (InputStream in = Files.newInputStream(file(position))) {
+            in.skipNBytes(position % FILE_BYTES);
+            byte[] part = in.readNBytes(PART_BYTES);
+            if (part.length == 0) {
+                throw new IOException("a file is too short");
+            }
+            return part;
+        } catch (IOException unreadable) {
+            finish("its node cannot read the stored output: " + unreadable.getMessage());
+            throw unreadable;
+        }
+    }
+
+    private Path file(long position) {
+        return dir.resolve(Long.toString(position / FILE_BYTES));
     }
 }
