@@ -50,6 +50,8 @@ class TwoLabsSoak {
                     lab(BOB, "wait 1").err());
             lab(ANN, "down").ok();
             assertEquals(List.of("node1 Ready", "node2 Ready"), lab(BOB, NODES).ok().lines());
+            lab(ANN, "up --no-demo 3 2").ok();
+            assertEquals("pass pass pass pass", marks(as(ANN, "examples/grade.sh swarm").ok()));
         } finally {
             lab(ANN, "down").ok();
             lab(BOB, "down").ok();
