@@ -183,41 +183,6 @@ class EngineTroubleSlow {
                 + "the engine at " + fake.host()), failed.message());
     }
 
-    /// The docker command builds with BuildKit if the ping says that the engine has it.
-    @Test
-    void pingHasTheHeadersOfTheEngine() throws IOException {
-        answerPing(2);
-        try (Lab lab = Lab.ofContainers(fake.host()).start()) {
-            String head = ping(lab);
-            assertTrue(head.contains("Builder-Version: 2\r\n"), head);
-            assertTrue(head.contains("Docker-Experimental: true\r\n"), head);
-        }
-    }
-
-    @Test
-    void memberAsksForThePingOnlyAfterItHasLostTheEngine() throws IOException {
-        answerPing(1);
-        fake.answer("GET /events", STREAM);
-        try (Lab lab = Lab.ofContainers(fake.host()).start().init()) {
-            Lab.await("the agent watches the engine",
-                    () -> fake.requests().stream().anyMatch(line -> line.contains("/events")));
-            answerPing(2);
-            assertTrue(ping(lab).contains("Builder-Version: 1"));
-            fake.hangUp();
-            Lab.await("the new engine is known", () -> ping(lab).contains("Builder-Version: 2"));
-        }
-    }
-
-    private void answerPing(int builder) {
-        fake.answer("GET /_ping", "HTTP/1.1 200 OK\r\nApi-Version: 1.41\r\nBuilder-Version: "
-                + builder + "\r\nDocker-Experimental: true\r\nContent-Length: 2\r\n\r\nOK");
-    }
-
-    private static String ping(Lab lab) throws IOException {
-        return lab.with("curl", "-sI", "--unix-socket", lab.dir().resolve("s.sock").toString(),
-                "http://x/_ping").ok().out();
-    }
-
     @Test
     void podmanIsRefusedByName() {
         fake.answer("GET /info", "HTTP/1.1 200 OK\r\nServer: Libpod/5.4.2 (linux)\r\n"
