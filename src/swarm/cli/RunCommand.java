@@ -9,7 +9,6 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.Flag;
 import swarm.cli.command.ResolvedImage;
 import swarm.cli.command.SpecPatch;
-import swarm.cli.command.ValueType;
 import swarm.core.model.Node;
 import swarm.core.model.Service;
 import swarm.core.model.TaskSpec;
@@ -22,7 +21,6 @@ import swarm.json.Json;
 final class RunCommand {
     static final List<Flag> FLAGS = List.of(
             Flag.find(ServiceFlags.of(ServiceFlags.Scope.CREATE), "env", false),
-            Flag.flag('i', "interactive", ValueType.SWITCH, "Pass standard input also from a pipe"),
             ofUpdate("image"), ofUpdate("no-resolve-image"), ofUpdate("with-registry-auth"));
     private static final int CANNOT_RUN = 125;
     private static final int CONFLICT = 409;

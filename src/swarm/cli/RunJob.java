@@ -61,16 +61,15 @@ final class RunJob {
                 return INTERRUPTED;
             }
             CommandException.unless(streams.failure());
-            String missed = streams.missed();
-            CommandException.unless(missed.isEmpty() ? ""
-                    : "it has ended with status " + status + ", but " + missed);
+            CommandException.unless(streams.cut().isEmpty() ? "" : "it has ended with status "
+                    + status + ", but its input or output is incomplete: " + streams.cut());
             return status;
         }
     }
 
     /// Takes one look at the task, and waits until the next is due.
     private boolean hasEnded(RunStreams streams) throws CommandException {
-        boolean wasCut = streams.isCut();
+        boolean wasCut = !streams.cut().isEmpty();
         List<Json.Obj> tasks = ServiceTasks.of(context, name).all();
         task = tasks.stream().filter(each -> task.isEmpty() || each.str("ID").equals(id()))
                 .findFirst().orElse(task);

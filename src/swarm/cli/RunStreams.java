@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.Optional;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
-import swarm.cli.command.Environment;
 import swarm.http.Headers;
 import swarm.io.engine.LogFrame;
 import swarm.json.Json;
@@ -16,8 +15,6 @@ import swarm.runtime.Time;
 /// Passes standard input to the container of `service run`, and prints the container's output.
 /// An output whose connection breaks is resumed behind the last frame that was printed.
 ///
-/// A pipe is passed only with `-i`, as by `docker run`; it may hold the rest of a script.
-///
 /// An edge. Each direction has a thread, so a stalled pipe does not keep the command's own thread
 /// from noticing an interrupt.
 final class RunStreams implements AutoCloseable {
@@ -25,13 +22,9 @@ final class RunStreams implements AutoCloseable {
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
     private static final int UNAVAILABLE = 503;
-    private static final String ADVICE = "add -i to pass it, or </dev/null";
 
     private final CommandContext context;
     private final InputStream input;
-    /// The pipe that is not passed, or an empty stream; and its number of bytes at the start.
-    private final InputStream withheld;
-    private final int withheldBytes;
     private final byte[] part = new byte[PART_BYTES];
     /// The path of the container's streams; "" before [#attach].
     private String path = "";
@@ -46,16 +39,8 @@ final class RunStreams implements AutoCloseable {
     private String cut = "";
 
     RunStreams(CommandContext context) {
-        Environment.Input given = context.environment.input();
-        boolean withholds = given.isPipe() && !context.args.isSet("interactive");
         this.context = context;
-        this.input = withholds ? InputStream.nullInputStream() : given.bytes();
-        this.withheld = withholds ? given.bytes() : InputStream.nullInputStream();
-        this.withheldBytes = available(withheld);
-        if (withholds) {
-            context.environment.printError(
-                    "WARNING: the command gets no input from this pipe; " + ADVICE + ".\n");
-        }
+        this.input = context.environment.input();
     }
 
     /// Connects to a container that waits for its client, and is then started. Throws if its node
@@ -92,21 +77,12 @@ final class RunStreams implements AutoCloseable {
         return failure;
     }
 
-    boolean isCut() {
-        return !cut.isEmpty();
-    }
-
-    /// Returns what a command that has ended has missed; "" if nothing.
-    String missed() {
-        if (isCut()) {
-            return "its input or output is incomplete: " + cut;
-        }
-        return available(withheld) > withheldBytes
-                ? "it did not get the input that has arrived in its pipe; " + ADVICE : "";
+    String cut() {
+        return cut;
     }
 
     private boolean hasEnded() {
-        return isWhole || isCut() || !failure.isEmpty();
+        return isWhole || !cut.isEmpty() || !failure.isEmpty();
     }
 
     private void resume() throws CommandException {
@@ -127,14 +103,6 @@ final class RunStreams implements AutoCloseable {
     private void startPrinter(InputStream output) {
         printer = Optional.of(
                 Thread.ofPlatform().daemon().name("output").start(() -> printAll(output)));
-    }
-
-    private static int available(InputStream pipe) {
-        try {
-            return pipe.available();
-        } catch (IOException closed) {
-            return 0;
-        }
     }
 
     private byte[] readInput() throws IOException {

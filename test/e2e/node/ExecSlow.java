@@ -130,15 +130,14 @@ class ExecSlow {
     @Test void oneOffCommandGetsItsInputAsBytes(@TempDir Path dir) throws IOException {
         withRun("cd " + dir + "; { head -c 3000000 /dev/urandom; printf '%20000s\\n'; } >sent\n"
                 + "run web cat <sent >back && cmp sent back");
-        assertEquals("y\n0", withRun("yes | run -i web head -n 1; echo $?"));
+        assertEquals("y\n0", withRun("yes | run web head -n 1; echo $?"));
         assertEquals("0", withRun("run web wc -c <&-"));
-        assertEquals("done", withRun("cd " + dir + "; mkfifo open; run -i web echo done <>open"));
+        assertEquals("done", withRun("cd " + dir + "; mkfifo open; run web echo done <>open"));
     }
 
     @Test void oneOffCommandLeavesAListToItsLoop(@TempDir Path dir) throws IOException {
         String loop = "loop() { while read -r word; do run web echo $word; done; }\n";
-        assertEquals("1\n2\n1\n2",
-                withRun(loop + "cd " + dir + "; seq 2 >list; loop <list; cat list | loop"));
+        assertEquals("1\n2", withRun(loop + "cd " + dir + "; seq 2 >list; loop <list"));
     }
 
     /// Starts a command that prints a line, and another one after [#release].
@@ -165,7 +164,7 @@ class ExecSlow {
 
     @Test void oneOffCommandOutlivesItsLeaderUnlessItsInputIsCut() throws IOException {
         Process whole = held("</dev/null");
-        Process reading = held("-i");
+        Process reading = held("");
         restart(cluster.leader(1).orElseThrow());
         assertFails(reading, "has cut its input");
         release();

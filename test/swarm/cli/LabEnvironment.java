@@ -101,7 +101,7 @@ public final class LabEnvironment implements InvocationHandler {
                 case "readHidden" -> new byte[0];
                 case "open" -> args[0].equals(Environment.STANDARD) ? InputStream.nullInputStream()
                         : host.open((String) args[0]);
-                case "input" -> new Environment.Input(InputStream.nullInputStream(), false);
+                case "input" -> InputStream.nullInputStream();
                 case "onInterrupt" -> null;
                 case "deferInterrupt" -> (BooleanSupplier) () -> false;
                 case "hints" -> Invocation.ofClassPath(

@@ -1,7 +1,6 @@
 package swarm.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,8 +9,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PipedInputStream;
-import java.io.PipedOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +150,7 @@ class RunCommandTest {
         world.pipe = Optional.of(new ByteArrayInputStream(new byte[] {'x', -1}));
         output = log("a", "!b", "c");
         program = task -> exit(task, 7);
-        run(7, "-i db load");
+        run(7, "db load");
         assertEquals(List.of("x\377"), inputs);
         assertEquals("a\nc\n !b\n", world.out + " " + world.err);
     }
@@ -163,7 +160,7 @@ class RunCommandTest {
         world.pipe = Optional.of(InputStream.nullInputStream());
         world.pipe.get().close();
         program = _ -> { };
-        run(125, "-i db load");
+        run(125, "db load");
         assertSaid("cannot read standard input: Stream closed");
     }
 
@@ -215,22 +212,6 @@ class RunCommandTest {
         refusals.add(ApiResponse.error(409, "its input was cut"));
         run(125, "db load");
         assertSaid("its input was cut");
-    }
-
-    @Test void pipeIsLeftToTheScriptUnlessItIsAskedFor() throws IOException {
-        site.create("db", ROWS);
-        PipedOutputStream writer = new PipedOutputStream();
-        world.pipe = Optional.of(new PipedInputStream(writer));
-        writer.write('x');
-        run(0, "db migrate");
-        assertSaid("the command gets no input from this pipe; add -i");
-        program = task -> {
-            assertDoesNotThrow(() -> writer.write('y'));
-            exit(task, 0);
-        };
-        run(125, "db load");
-        assertSaid("status 0, but it did not get the input that has arrived in its pipe");
-        assertEquals(List.of("", ""), inputs);
     }
 
     @Test void nodeThatCannotPassTheStreamsGetsNoJob() {

@@ -287,8 +287,8 @@ final class ScriptedEnvironment implements Environment {
     }
 
     @Override
-    public Input input() {
-        return new Input(pipe.orElse(InputStream.nullInputStream()), pipe.isPresent());
+    public InputStream input() {
+        return pipe.orElse(InputStream.nullInputStream());
     }
 
     @Override

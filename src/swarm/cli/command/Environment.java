@@ -44,11 +44,8 @@ public interface Environment extends Api {
     /// The same for a command that handles a failure itself.
     void writeOrFail(boolean error, byte[] bytes) throws IOException;
 
-    /// Standard input. Reading a pipe takes its bytes from other readers; reading a file does not.
-    record Input(InputStream bytes, boolean isPipe) { }
-
     /// Returns standard input to pass on. It is empty if it is a terminal, or is closed.
-    Input input();
+    InputStream input();
 
     /// Prints text, always in UTF-8, as Docker's client does.
     default void print(String text) {

@@ -191,7 +191,7 @@ public final class HostEnvironment implements Environment {
     }
 
     @Override
-    public Input input() {
+    public InputStream input() {
         return StandardInput.open(interactive());
     }
 

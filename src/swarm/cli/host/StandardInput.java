@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import swarm.cli.command.Environment;
 
 /// Standard input that is a file. It is read without moving the position that this process shares
 /// with its shell, which may be reading a script or a list from the same file.
@@ -21,13 +20,12 @@ final class StandardInput extends InputStream {
 
     /// `nohup` replaces a terminal with /dev/null, opened only for writing. If the descriptor is
     /// closed, the JVM's first file gets its number.
-    static Environment.Input open(boolean isTerminal) {
+    static InputStream open(boolean isTerminal) {
         if (isTerminal || is(Path.of("/dev/null"))
                 || is(Path.of(System.getProperty("java.home"), "lib", "modules"))) {
-            return new Environment.Input(nullInputStream(), false);
+            return nullInputStream();
         }
-        boolean isFile = Files.isRegularFile(PATH);
-        return new Environment.Input(isFile ? new StandardInput() : System.in, !isFile);
+        return Files.isRegularFile(PATH) ? new StandardInput() : System.in;
     }
 
     private static boolean is(Path other) {
