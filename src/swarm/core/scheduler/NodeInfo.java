@@ -45,7 +45,7 @@ final class NodeInfo {
     private final TreeMap<ServiceId, Integer> leavingOf = new TreeMap<>();
     private final TreeMap<String, Integer> hostPorts = new TreeMap<>();
 
-    /// The times of recent failures, by service and spec, since the service's last update.
+    /// The times of recent failures, by service and spec, since the service was last scaled.
     private final TreeMap<ServiceId, Map<TaskSpec, Deque<Long>>> failures = new TreeMap<>();
 
     NodeInfo(Node node) {

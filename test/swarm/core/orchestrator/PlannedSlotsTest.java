@@ -377,6 +377,16 @@ final class PlannedSlotsTest extends AppStories {
         assertEquals(n1, running().getLast().nodeId().orElseThrow());
     }
 
+    @Test void aNodeThatRejectsATaskIsStillAvoidedInARollback() {
+        start(1, "", "'FailureAction':'rollback'");
+        leader.rejecting.add(leader.node("n2"));
+        change("\"Replicas\":1", "\"Replicas\":2");
+        run(10);
+        deploy("missing");
+        run(20);
+        assertEquals("rollback_completed", updateState());
+    }
+
     @Test void aRepairedNodeGetsTheReplicasOfTheNextScaling() {
         start(1, "", "'Parallelism':1");
         NodeId n2 = leader.node("n2");
