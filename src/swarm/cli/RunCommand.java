@@ -116,16 +116,12 @@ final class RunCommand {
     private void requireAttachable(RunPlace place) throws CommandException {
         List<Node> candidates = place.node().map(nodes::get).map(List::of)
                 .orElse(List.copyOf(nodes.values()));
-        List<List<Node.Plugin>> plugins =
-                candidates.stream().map(node -> node.description().engine().plugins()).toList();
-        if (plugins.stream().anyMatch(its -> its.contains(TaskSpec.LogDriver.CLIENT))) {
+        if (candidates.stream().map(node -> node.description().engine().plugins())
+                .anyMatch(plugins -> plugins.contains(TaskSpec.LogDriver.CLIENT))) {
             return;
         }
         String name = candidates.getFirst().description().hostname();
-        // COMPAT(0.16.0): only the first cause remains
-        throw CommandException.of(plugins.getFirst().isEmpty()
-                ? "node " + name + " has no Docker engine; use a service on a node that has one"
-                : "node " + name + " runs 0.14.0, which cannot pass the command's input and "
-                + "output; upgrade that node, or use `swarm exec`");
+        throw CommandException.of("node " + name + " cannot pass the command's input and output: "
+                + "it has no engine, or runs 0.14.0; upgrade that node, or use `swarm exec`");
     }
 }

@@ -54,6 +54,19 @@ class CommandLineSlow {
         }
     }
 
+    @Test
+    void oneOffCommandRunsOnTheProcessEngine() throws IOException {
+        try (Lab lab = Lab.ofProcesses().start().init()) {
+            assertEquals("b\nerror\n3\nsame\n", run(lab, """
+                    swarm service create -q -e A=b --name w x sleep 1d >/dev/null
+                    swarm service run w sh -c 'echo $A; echo error >&2; exit 3' 2>said
+                    status=$?; cat said; echo $status
+                    head -c 3000000 /dev/urandom >sent
+                    cat sent | swarm service run w cat | cmp - sent && echo same
+                    """));
+        }
+    }
+
     /// Nothing at its start shows that it will meet such text, and a supervisor knows its process.
     @Test
     void daemonWithoutALocaleUsesPathsOutsideAscii() throws IOException {

@@ -158,7 +158,7 @@ class EngineVersionsTest {
         fake.json("GET /containers/one/json", 200, """
                 {"Id": "one", "Name": "/web", "Config": {"Labels": {"%s": "t", "%s": "web"}}}"""
                 .formatted(Container.TASK, Container.TASK_NAME));
-        new ContainerServer(Optional.of(engine), _ -> true, _ -> { }).serve(
+        new ContainerServer(engine, _ -> true, _ -> { }).serve(
                 sending("GET " + asked + "/containers/one/top HTTP/1.1\r\nHost: x\r\n\r\n"), "m");
         assertEquals(1, requests("GET " + forwarded + "/containers/one/top ").size(),
                 fake.requests().toString());

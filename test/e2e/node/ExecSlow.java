@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -174,6 +173,17 @@ class ExecSlow {
                 () -> cluster.node(WORKER).state().resolve("output").toFile().list().length == 0);
     }
 
+    @Test void oneOffCommandOfAKilledClientLosesItsInputButNotItsLog() throws IOException {
+        held("").toHandle().destroyForcibly();
+        Lab.await("the command is stopped", () -> cluster.engine(WORKER)
+                .docker("ps", "-q", "-f", "name=-run-").ok().text().isEmpty());
+        Lab manager = cluster.node(1);
+        String job = manager.swarm("service", "ls", "--format", "{{.Name}}").ok().text().lines()
+                .filter(name -> name.contains("-run-")).findFirst().orElseThrow();
+        assertEquals("1", manager.swarm("service", "logs", "--raw", job).ok().text());
+        manager.swarm("service", "rm", job).ok();
+    }
+
     @Test void oneOffCommandFailsIfItsNodeHasMissedOutput() throws IOException {
         Process client = held("</dev/null");
         restart(WORKER);
@@ -260,12 +270,12 @@ class ExecSlow {
         String other = cluster.engine(WORKER).docker("create", "busybox:lab", "true").ok().text();
         try (DockerEngine engine = new DockerEngine(Endpoint.parse(cluster.engine(WORKER).host()),
                 ContainerLabels.LABEL, dir.resolve("tasks"), dir.resolve("socket"))) {
-            ContainerServer server = new ContainerServer(Optional.of(engine), _ -> true, _ -> { });
+            ContainerServer server = new ContainerServer(engine, _ -> true, _ -> { });
             assertEquals(403, status(server, "GET /containers/" + other + "/json"));
             assertEquals(403, status(server, "POST /containers/" + id + "/kill"));
             assertEquals(403, status(server, "GET /containers/json"));
             assertEquals(404, status(server, "GET /exec/" + "0".repeat(64) + id + "/json"));
-            assertEquals(403, status(new ContainerServer(Optional.of(engine), _ -> false, _ -> { }),
+            assertEquals(403, status(new ContainerServer(engine, _ -> false, _ -> { }),
                     "GET /containers/" + id + "/json"));
         }
         assertFalse(cluster.engine(WORKER).container("web").isEmpty());

@@ -218,10 +218,7 @@ class RunCommandTest {
         site.createOn("b", "db", ROWS);
         givePlugin("b", new Node.Plugin("Log", "local"));
         run(125, "db dump");
-        assertSaid("node b runs 0.14.0");
-        givePlugin("b");
-        run(125, "db dump");
-        assertSaid("node b has no Docker engine");
+        assertSaid("node b cannot pass the command's input and output");
         assertEquals(Json.obj(), job);
     }
 

@@ -40,7 +40,7 @@ public final class NodeStreams implements AutoCloseable {
         store.ifPresent(its -> its.from(new ImageReceiver(dialer, self.addresses::addresses, its)));
         images = new ImageSender(store, streams, host.log());
         String owner = ContainerLabels.of(state.cluster(), state.node());
-        containers = new ContainerServer(docker, container ->
+        containers = new ContainerServer(host.engine(), container ->
                 owner.equals(container.labels().get(ContainerLabels.LABEL)), host.log()::info);
     }
 

@@ -2,7 +2,6 @@ package swarm.node.exec;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import swarm.core.engine.Container;
@@ -17,16 +16,17 @@ import swarm.http.Request;
 import swarm.http.ReverseProxy;
 import swarm.http.SingleRequest;
 import swarm.http.Timeouts;
+import swarm.io.engine.Engine;
 import swarm.io.engine.docker.DockerApi;
 import swarm.io.engine.docker.DockerEngine;
+import swarm.io.engine.process.ProcessEngine;
 import swarm.json.Json;
 import swarm.json.JsonException;
 
 /// Serves a manager's request about the container of one of this node's tasks: checks it, logs it
 /// and forwards it to the engine. Any other request, and any other container, is refused. `own`
 /// tells whether a container belongs to this node.
-public record ContainerServer(Optional<DockerEngine> docker, Predicate<Container> own,
-        Consumer<String> log) {
+public record ContainerServer(Engine engine, Predicate<Container> own, Consumer<String> log) {
     private static final Timeouts TIMEOUTS = new Timeouts(2_000, 120_000, 30_000);
     private static final Headers JSON = Headers.of("Content-Type", "application/json");
     /// More than the arguments and the environment of a process can have.
@@ -41,30 +41,45 @@ public record ContainerServer(Optional<DockerEngine> docker, Predicate<Container
         Request request = exchange.request();
         ContainerCall call = ContainerCall.of(request).orElseThrow(() ->
                 new HttpException(403, "a node does not serve " + request.path() + " to managers"));
-        DockerEngine engine = docker.orElseThrow(() -> new HttpException(501,
-                "cannot reach the task's container: its node has no Docker engine"));
-        Container container = container(engine, call);
+        Container container = container(call);
         log.accept("manager " + manager + " asks for " + request.method()
                 + (call.exec().isEmpty() ? " " : " exec/") + call.operation() + " of task "
                 + container.name());
-        exchange.retarget(version(engine.api(), call) + call.engineTarget(container.id()));
+        if (call.isRun()) {
+            serveRun(exchange, call, container);
+            return;
+        }
+        DockerEngine docker = docker();
+        exchange.retarget(version(docker.api(), call) + call.engineTarget(container.id()));
         if (call.operation().equals("exec")) {
-            createExec(exchange, engine.api(), container);
-        } else if (call.resumesAt().isPresent()) {
-            engine.attachments().resume(exchange, container.id(), call.resumesAt().get());
-        } else if (call.isRun() && container.state() != Container.State.CREATED) {
-            throw new HttpException(409, "its container was started by another client");
-        } else if (call.isRun()) {
-            engine.attachments().serve(exchange, container.id());
+            createExec(exchange, docker.api(), container);
         } else {
-            engine.networks().ids()
-                    .translating(new ReverseProxy(engine.api().endpoint(), error -> error))
+            docker.networks().ids()
+                    .translating(new ReverseProxy(docker.api().endpoint(), error -> error))
                     .handle(exchange);
         }
     }
 
+    private void serveRun(Exchange exchange, ContainerCall call, Container container)
+            throws IOException {
+        if (call.resumesAt().isPresent()) {
+            docker().attachments().resume(exchange, container.id(), call.resumesAt().get());
+        } else if (container.state() != Container.State.CREATED) {
+            throw new HttpException(409, "its container was started by another client");
+        } else if (engine instanceof ProcessEngine processes) {
+            processes.serve(exchange, container.id());
+        } else {
+            docker().attachments().serve(exchange, container.id());
+        }
+    }
+
+    private DockerEngine docker() throws HttpException {
+        return DockerEngine.of(engine).orElseThrow(() -> new HttpException(501,
+                "cannot reach the task's container: its node has no Docker engine"));
+    }
+
     /// Returns the container of a call, if it is a task of this node and has the exec instance.
-    private Container container(DockerEngine engine, ContainerCall call) throws IOException {
+    private Container container(ContainerCall call) throws IOException {
         EngineAnswer found = engine.perform(new EngineCall.Inspect(call.container()));
         if (found instanceof EngineAnswer.Failed failed) {
             throw new HttpException(failed.cause() == EngineAnswer.Cause.NOT_FOUND ? 404 : 503,
@@ -76,7 +91,7 @@ public record ContainerServer(Optional<DockerEngine> docker, Predicate<Container
         }
         if (!call.exec().isEmpty()) {
             Request inspect = new Request("GET", "/exec/" + call.exec() + "/json", Headers.NONE);
-            try (ClientResponse exec = engine.api().send(TIMEOUTS, inspect, new byte[0])) {
+            try (ClientResponse exec = docker().api().send(TIMEOUTS, inspect, new byte[0])) {
                 if (!json(exec).str("ContainerID").equals(container.id())) {
                     throw new HttpException(404, "No such exec instance: " + call.exec());
                 }

@@ -16,6 +16,7 @@ import swarm.http.Headers;
 import swarm.http.HttpException;
 import swarm.http.Timeouts;
 import swarm.io.disk.Directories;
+import swarm.io.engine.ClientInput;
 import swarm.io.engine.LogFrame;
 import swarm.runtime.Time;
 
@@ -96,8 +97,7 @@ public final class Attachments {
 
     private synchronized Spool resumable(String id) throws IOException {
         if (reading.contains(id)) {
-            throw new HttpException(409, "a new leader or a daemon's restart has cut its input; "
-                    + "it was stopped, and may have run in part");
+            throw new HttpException(409, ClientInput.CUT);
         }
         return attached.containsKey(id) ? attached.get(id) : Spool.ended(spools.resolve(id));
     }
@@ -117,12 +117,21 @@ public final class Attachments {
         reading.remove(id);
     }
 
-    /// An input that breaks off gets no end, because the command would take its part for the whole.
     private void passInput(String id, InputStream input, ClientResponse streams)
             throws IOException {
-        input.transferTo(streams.output());
-        onInputEnded(id);
-        streams.shutdownOutput();
+        if (ClientInput.pass(input, streams.output())) {
+            onInputEnded(id);
+            streams.shutdownOutput();
+        } else if (onInputCut(id)) {
+            api.call(STREAM, "POST", "/containers/" + id + "/stop");
+        }
+    }
+
+    /// Returns whether the command may still run.
+    private synchronized boolean onInputCut(String id) {
+        Optional<Spool> spool = Optional.ofNullable(attached.get(id));
+        spool.ifPresent(its -> its.finish(ClientInput.CUT));
+        return spool.isPresent();
     }
 
     /// Fills the spool, and returns why output is lost; "" if none is. The streams also end if the

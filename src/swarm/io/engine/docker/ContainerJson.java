@@ -18,6 +18,7 @@ import swarm.core.model.Mount;
 import swarm.core.model.PortAddresses;
 import swarm.core.model.PortConfig;
 import swarm.core.model.ResourceRequirements;
+import swarm.core.model.TaskSpec;
 import swarm.core.model.TaskSpec.LogDriver;
 import swarm.http.HttpReader;
 import swarm.io.engine.TmpfsFiles;
@@ -61,7 +62,14 @@ final class ContainerJson {
     record Binding(@WriteEmpty String hostIp, @WriteEmpty String hostPort) { }
 
     /// The log driver and its options.
-    record LogConfig(String type, SortedMap<String, String> config) { }
+    record LogConfig(String type, SortedMap<String, String> config) {
+        /// The end of the output of `service run` is kept for `service logs`, if its client dies.
+        static LogConfig of(TaskSpec.LogDriver driver) {
+            return !driver.isClient() ? new LogConfig(driver.name(), driver.options())
+                    : new LogConfig("local", new TreeMap<>(Map.of("max-size", "1m",
+                            "max-file", "2", "compress", "false", "mode", "non-blocking")));
+        }
+    }
 
     /// The parts of a create request that depend on this node.
     ///
@@ -133,8 +141,7 @@ final class ContainerJson {
                 bindings(request, local.hostAddresses()), limit.nanoCpus(), limit.memoryBytes(),
                 swap, request.resources().flatMap(ResourceRequirements::memorySwappiness),
                 Math.max(0, limit.pids()),
-                request.logDriver()
-                        .map(to -> new LogConfig(to.isClient() ? "none" : to.name(), to.options())),
+                request.logDriver().map(LogConfig::of),
                 request.host().deviceFiles(), request.host().privileged(),
                 request.host().shmBytes(), spec.oomScoreAdj(), CdiDevices.requests(request.host()));
     }

@@ -153,9 +153,10 @@ final class ProcessContainer {
     }
 
     /// Starts the script. It does not depend on the daemon, which may die at any time.
-    Process run(Map<String, String> environment) throws IOException {
+    Process run(Map<String, String> environment, boolean hasInput) throws IOException {
         ProcessBuilder shell = new ProcessBuilder("setsid", "sh", file("run").toString())
-                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectInput(hasInput ? ProcessBuilder.Redirect.PIPE
+                        : ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(file("trouble").toFile());
         shell.environment().clear();

@@ -33,6 +33,8 @@ import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.PortConfig;
 import swarm.core.model.Resources;
+import swarm.core.model.TaskSpec;
+import swarm.http.Exchange;
 import swarm.io.disk.Directories;
 import swarm.io.engine.Engine;
 import swarm.io.engine.FileAccess;
@@ -59,6 +61,8 @@ public final class ProcessEngine implements Engine {
     private static final long START_MS = 10_000;
     /// Timeout of a kill. A killed process ends at once, unless its disk hangs.
     private static final long KILL_MS = 10_000;
+    /// How long a start waits for the client before the agent asks again, or stops the task.
+    private static final long CLIENT_MS = 500;
     private static final long POLL_MS = 10;
     /// The supported fields of a container.
     private static final List<String> OBEYED = List.of("Image", "Labels", "Command", "Args",
@@ -135,8 +139,8 @@ public final class ProcessEngine implements Engine {
                 case EngineCall.Create create -> create(create.request());
                 case EngineCall.Inspect inspect -> with(inspect.container(),
                         task -> new EngineAnswer.Inspected(task.inspect()));
-                case EngineCall.Start start -> with(start.container(),
-                        task -> change(task, this::start));
+                case EngineCall.Start start -> with(start.container(), task ->
+                        change(task, start.needsClient() ? this::awaitClient : this::start));
                 case EngineCall.Stop stop -> with(stop.container(), task -> change(task,
                         _ -> stop(task, stop.graceNs().orElse(task.graceNs()) / NANOS_PER_MS)));
                 case EngineCall.Remove remove -> {
@@ -194,7 +198,8 @@ public final class ProcessEngine implements Engine {
                         System.getProperty("os.name").toLowerCase(Locale.ROOT)),
                 new Resources(Runtime.getRuntime().availableProcessors() * NANOS_PER_CORE,
                         memory.find() ? Long.parseLong(memory.group(1)) * KIB : 0),
-                new Node.Engine("process", new TreeMap<>(), List.of()), boot);
+                new Node.Engine("process", new TreeMap<>(), List.of(TaskSpec.LogDriver.CLIENT)),
+                boot);
     }
 
     private EngineAnswer list(EngineCall.ListContainers list) throws IOException {
@@ -269,6 +274,10 @@ public final class ProcessEngine implements Engine {
                 .with("LogDriver", request.logDriver().map(driver ->
                         RecordCodec.toJson(driver, JsonView.API)).orElse(Json.NULL));
         Map<String, Json> fields = new TreeMap<>(asked.members());
+        if (request.logDriver().filter(TaskSpec.LogDriver::isClient).isPresent()) {
+            // The job of `service run` turns its image's health check off.
+            fields.keySet().removeAll(List.of("LogDriver", "Healthcheck"));
+        }
         request.resources().ifPresent(resources -> fields.putAll(RecordCodec.toJson(resources,
                 JsonView.API).asObj().without("Reservations").members()));
         for (Map.Entry<String, Json> field : fields.entrySet()) {
@@ -342,14 +351,30 @@ public final class ProcessEngine implements Engine {
             return failed(EngineAnswer.Cause.REFUSED, "exec: \"" + task.kept().program()
                     + "\": executable file not found in $PATH");
         }
-        Process script = task.run(environment);
-        script.onExit().thenRun(() -> watch.lookAt(task));
+        Process script = run(task, false);
         await(START_MS, () -> task.inspect().state() != Container.State.CREATED
                 || !script.isAlive());
         return task.inspect().state() == Container.State.CREATED
                 ? failed(EngineAnswer.Cause.UNAVAILABLE, "the process was not started: "
                         + (script.isAlive() ? "its shell is stuck" : task.trouble()))
                 : new EngineAnswer.Done();
+    }
+
+    private Process run(ProcessContainer task, boolean hasInput) throws IOException {
+        Process script = task.run(environment, hasInput);
+        script.onExit().thenRun(() -> watch.lookAt(task));
+        return script;
+    }
+
+    /// Starts a task for the client of `service run`, and serves that client.
+    public void serve(Exchange exchange, String id) throws IOException {
+        ProcessContainer task = find(id).orElseThrow(() -> new IOException("it was removed"));
+        new ProcessStreams(task, run(task, true)).serve(exchange);
+    }
+
+    private EngineAnswer awaitClient(ProcessContainer task) throws IOException {
+        return await(CLIENT_MS, () -> task.inspect().state() != Container.State.CREATED)
+                ? new EngineAnswer.Done() : new EngineAnswer.InProgress("");
     }
 
     private EngineAnswer stop(ProcessContainer task, long graceMs) throws IOException {
