@@ -42,11 +42,18 @@ class EnginePingSlow {
         try (Lab lab = Lab.ofContainers(fake.host()).start().init()) {
             Lab.await("the agent watches the engine",
                     () -> fake.requests().stream().anyMatch(line -> line.contains("/events")));
+            Lab.await("a ping is answered without the engine", () -> {
+                long before = enginePings();
+                return ping(lab).contains("Builder-Version: 1") && enginePings() == before;
+            });
             answerPing(2);
-            assertTrue(ping(lab).contains("Builder-Version: 1"));
             fake.hangUp();
             Lab.await("the new engine is known", () -> ping(lab).contains("Builder-Version: 2"));
         }
+    }
+
+    private long enginePings() {
+        return fake.requests().stream().filter(line -> line.contains("/_ping")).count();
     }
 
     private void answerPing(int builder) {

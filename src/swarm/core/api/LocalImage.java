@@ -65,7 +65,7 @@ public sealed interface LocalImage {
                     && ofServiceImage != Origin.RECEIVED_AFTER_BUILD;
             return switch (update.intent()) {
                 case FORCE -> force(update, mayBeNewer);
-                // Docker changes nothing for an unchanged file, so the build must be known as newer.
+                // Docker changes nothing for an unchanged file, so a build must be proved newer.
                 case DEPLOY -> update.wanted().endsWith(id) && !isKnownToBeNewer()
                         ? update.keepImage(notTaken(update)) : update.asSent("");
                 case DROP_DIGEST -> mayBeNewer ? update.asSent("") : new None().choose(update);

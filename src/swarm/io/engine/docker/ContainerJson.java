@@ -65,9 +65,15 @@ final class ContainerJson {
     record LogConfig(String type, SortedMap<String, String> config) {
         /// The end of the output of `service run` is kept for `service logs`, if its client dies.
         static LogConfig of(TaskSpec.LogDriver driver) {
-            return !driver.isClient() ? new LogConfig(driver.name(), driver.options())
-                    : new LogConfig("local", new TreeMap<>(Map.of("max-size", "1m",
-                            "max-file", "2", "compress", "false", "mode", "non-blocking")));
+            if (!driver.isClient()) {
+                return new LogConfig(driver.name(), driver.options());
+            }
+            TreeMap<String, String> small = new TreeMap<>();
+            small.put("max-size", "1m");
+            small.put("max-file", "2");
+            small.put("compress", "false");
+            small.put("mode", "non-blocking");
+            return new LogConfig("local", small);
         }
     }
 
