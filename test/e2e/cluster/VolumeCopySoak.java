@@ -51,10 +51,15 @@ class VolumeCopySoak {
 
     /// Creates a service with a volume of its name, and returns the list of its files.
     private static String create(String name, String flags, String fill) throws IOException {
+        return create(name, flags, fill, "busybox:lab");
+    }
+
+    private static String create(String name, String flags, String fill, String image)
+            throws IOException {
         String constraint = "node.id==" + cluster.id(1);
         swarm("service create -q --no-resolve-image --update-monitor 1ms --stop-signal KILL "
                 + "--constraint " + constraint + " --mount dst=/d,src=" + name + flags + " --name "
-                + name + " busybox:lab sleep 1d").ok();
+                + name + " " + image + " sleep 1d").ok();
         swarm("service update -q --constraint-rm " + constraint + " " + name).ok();
         return inside(1, name, "cd /d; " + fill + "; " + LIST);
     }
@@ -66,6 +71,22 @@ class VolumeCopySoak {
     private static void awaitRunning(int host, String name) throws IOException {
         Lab.await(name + " runs", () -> !cluster.engine(host)
                 .docker("ps", "-qf", "name=^" + name).ok().text().isEmpty());
+    }
+
+    /// As a database's image does in a service for dumps, or with a mistyped target.
+    @Test void volumeOfTheImageBesideTheMountRefusesOnlyWhileItHasFiles() throws IOException {
+        for (int host = 1; host <= 2; host++) {
+            cluster.engine(host).docker("create", "--name=base", "busybox:lab", "true").ok();
+            cluster.engine(host).docker("commit", "-c", "VOLUME /pg", "base", "pg:lab").ok();
+        }
+        String files = create("dumps", "", "echo one >a; echo row >/pg/rows", "pg:lab");
+        String running = cluster.engine(1).container("dumps");
+        String refusal = move("", "dumps", 2).err();
+        assertTrue(refusal.contains("its files would stay in volume swarm.image."), refusal);
+        assertEquals(running, cluster.engine(1).container("dumps"));
+        inside(1, "dumps", "rm /pg/rows");
+        move("", "dumps", 2).ok();
+        assertEquals(files, inside(2, "dumps", LIST));
     }
 
     @Test void filesArriveAndTheOldCopyIsRefusedUntilItIsDeleted() throws IOException {

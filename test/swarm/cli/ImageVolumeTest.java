@@ -12,12 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import swarm.core.model.FetchOrder;
 import swarm.core.model.ImageVolume;
 import swarm.core.model.Lineage;
+import swarm.core.model.Slot;
 import swarm.core.model.Task;
 import swarm.core.model.TaskState;
 import swarm.core.model.Volume;
 import swarm.core.scheduler.LeaderFixture;
+import swarm.core.slots.MoveGroup;
+import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
@@ -106,11 +110,16 @@ class ImageVolumeTest {
                 leader.view.volumeTable().all().stream().map(Volume::name).toList());
     }
 
-    @ParameterizedTest @ValueSource(strings = {"KEPT", "KEPT_BELOW_MOUNT"})
-    void moveThatWouldLeaveTheFilesBehindIsRefused(ImageVolume kind) {
+    @ParameterizedTest @CsvSource({"KEPT, true", "KEPT_BELOW_MOUNT, true", "MOUNTED, false"})
+    void moveAsksWhetherAVolumeThatTheMountsMissHasFiles(ImageVolume kind, boolean asks) {
         begin(kind, ROWS);
-        String refusal = site.attempt("service move db.1 a");
-        assertTrue(refusal.startsWith("1 ") && refusal.contains("a VOLUME of its image"), refusal);
+        String kept = Lineage.prefix(task().serviceId()) + "db.1.sum.cluster";
+        site.createVolume("c", kept, Map.of());
+        site.type("service ps db");
+        FetchOrder order = MoveGroup.of(SlotState.of(leader.view.service(task().serviceId())
+                .orElseThrow(), Slot.of(task()), leader.view),
+                leader.view.node(site.swarm.id("a")).orElseThrow()).order();
+        assertEquals(asks ? List.of(kept) : List.of(), order.leftBehind());
     }
 
     /// Updates `db`. Returns the output, and `overlap` if a task was to start beside the old one.

@@ -7,6 +7,8 @@ public record FileQuery(Kind kind, boolean early) {
         /// The size, the owners of the parent directories, and a stamp that each change alters.
         SURVEY,
         /// The checksums of the names and the contents.
-        CHECKSUMS
+        CHECKSUMS,
+        /// Whether it has files. The answer has a part only then.
+        HAS_FILES
     }
 }

@@ -42,8 +42,7 @@ public sealed interface CopyGrant {
         Optional<FetchOrder> order = slot.flatMap(found -> new SlotRelocation(found).task())
                 .filter(fetching -> fetching.id().equals(id)).flatMap(Task::copy)
                 .filter(copy -> query.isPresent() || !copy.onlyCompares());
-        Optional<FetchOrder.Item> item = order.stream().flatMap(copy -> copy.items().stream())
-                .filter(each -> each.to().equals(volume)).findFirst();
+        Optional<String> item = order.flatMap(copy -> nameOnSource(copy, volume, query));
         Optional<Node> home = slot.flatMap(found -> view.node(found.record().node()));
         if (item.isEmpty() || home.isEmpty()) {
             return new Refused("no move brings " + FetchOrder.describe(volume) + " to this node");
@@ -56,7 +55,16 @@ public sealed interface CopyGrant {
         boolean isDue = query.filter(FileQuery::early).isPresent()
                 || SlotFacts.untimed(slot.get()).planner().decide() == Action.Wait.FOR_COPY
                         && users(order.get(), home.get(), view).noneMatch(CopyGrant::mayRun);
-        return isDue ? new Granted(home.get().id(), item.get().from()) : new NotYet();
+        return isDue ? new Granted(home.get().id(), item.get()) : new NotYet();
+    }
+
+    private static Optional<String> nameOnSource(FetchOrder order, String volume,
+            Optional<FileQuery> query) {
+        if (query.filter(asked -> asked.kind() == FileQuery.Kind.HAS_FILES).isPresent()) {
+            return Optional.of(volume).filter(order.leftBehind()::contains);
+        }
+        return order.items().stream().filter(item -> item.to().equals(volume))
+                .map(FetchOrder.Item::from).findFirst();
     }
 
     private static boolean mayRun(Task task) {

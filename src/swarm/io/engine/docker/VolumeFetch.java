@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -125,6 +126,9 @@ final class VolumeFetch {
             for (Mount place : call.copy().places()) {
                 requireFiles(place);
             }
+            for (String volume : call.copy().leftBehind()) {
+                requireEmptyOnSource(volume);
+            }
             List<FetchedItem> vacant = new ArrayList<>();
             List<FetchedItem> filled = new ArrayList<>();
             sort(vacant, filled);
@@ -155,6 +159,19 @@ final class VolumeFetch {
         }
         throw new IOException(FetchOrder.describe(place.source()) + " is not copied, and " + cause
                 + "; put its files there first, or add --no-copy to move without any data");
+    }
+
+    private void requireEmptyOnSource(String volume) throws IOException {
+        FetchOrder.Item item = new FetchOrder.Item(volume, volume, new TreeMap<>(), true);
+        boolean hasFiles = pull(new FetchedItem(item, task, files, copies),
+                Optional.of(new FileQuery(FileQuery.Kind.HAS_FILES, true)),
+                frames -> !frames.hasAnswer() || frames.next().length > 0).orElse(true);
+        if (hasFiles) {
+            throw new IOException("a VOLUME of the image is in none of the task's mounts, and its "
+                    + "files would stay in volume " + volume + " on " + source() + ". Save them "
+                    + "and mount a volume at that path, or delete them, or add --no-copy to move "
+                    + "without any data");
+        }
     }
 
     /// Adds the items that are to be copied to `vacant`, and those to compare to `filled`.

@@ -63,8 +63,10 @@ public final class VolumeSender {
                 sendFiles(direct(name), holder, sink);
             } else if (query.get().kind() == FileQuery.Kind.SURVEY) {
                 sink.accept(part(RecordCodec.toBytes(survey(name, holder), JsonView.LOG)));
-            } else {
+            } else if (query.get().kind() == FileQuery.Kind.CHECKSUMS) {
                 sendChecksums(holder, sink);
+            } else if (!holder.isEmpty()) {
+                sink.accept(part(new byte[] {VolumeFrames.FILES}));
             }
             return VolumeFrames.END;
         }
