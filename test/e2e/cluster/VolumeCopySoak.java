@@ -115,9 +115,9 @@ class VolumeCopySoak {
         assertEquals("target", inside(2, "kept", "cat /d/*"));
     }
 
-    /// The container cannot be created on the target, so the move is undone after the copy.
+    /// The target lacks a socket, which is not copied, so the move is undone after the copy.
     @Test void wholeCopyOfAnUndoneMoveKeepsWhatAContainerWroteToIt() throws IOException {
-        Path file = Files.writeString(cluster.node(1).dir().resolve("needed"), "");
+        Path file = Files.writeString(cluster.node(1).dir().resolve("needed.sock"), "");
         create("undone", " --mount type=bind,readonly,dst=/n,src=" + file, "echo one >a");
         Files.delete(file);
         assertTrue(move("", "undone", 2).err().contains("It keeps its home"));
@@ -180,20 +180,21 @@ class VolumeCopySoak {
     }
 
     @Test void changeOfAVolumeThatWasCopiedAlreadyUndoesTheMove() throws IOException {
-        create("z", " --mount src=early,dst=/e", "echo one >/e/a; head -c 9000000 /dev/urandom >a");
+        create("late", " --mount src=early,dst=/e",
+                "echo one >/e/a; head -c 9000000 /dev/urandom >a");
         cluster.net().sh(0, "tc qdisc add dev eth0 root tbf rate 1mbit burst 64k latency 100ms");
         try {
-            move("-d ", "z", 2).ok();
-            Lab.await("the second volume is copied", () -> swarm("service ps --no-trunc z").out()
-                    .contains("copying volume z"));
+            move("-d ", "late", 2).ok();
+            Lab.await("the second volume is copied", () -> swarm("service ps --no-trunc late")
+                    .out().contains("copying volume late"));
             cluster.engine(1).docker("run", "--rm", "-v", "early:/e", "busybox:lab", "sh", "-c",
                     "echo two >/e/a").ok();
         } finally {
             cluster.net().sh(0, "tc qdisc del dev eth0 root");
         }
-        Lab.await("the move is undone", () -> swarm("status").out().contains("move of z.1 was"));
-        awaitRunning(1, "z");
-        assertEquals("two", inside(1, "z", "cat /e/a"));
+        Lab.await("the move is undone", () -> swarm("status").out().contains("move of late.1 was"));
+        awaitRunning(1, "late");
+        assertEquals("two", inside(1, "late", "cat /e/a"));
     }
 
     @Test void readerThatIsNotATaskUndoesTheMove() throws IOException {
