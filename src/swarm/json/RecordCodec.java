@@ -2,7 +2,6 @@ package swarm.json;
 
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -283,10 +282,10 @@ public final class RecordCodec {
     }
 
     /// One component of a record.
-    private record Field(String name, TypeCodec codec, Method accessor, boolean always,
-            boolean hidden, int since) {
+    private record Field(String name, TypeCodec codec, java.lang.reflect.Field stored,
+            boolean always, boolean hidden, int since) {
         private boolean isOptional() {
-            return accessor.getReturnType() == Optional.class;
+            return stored.getType() == Optional.class;
         }
 
         private boolean isWritten(Json json) {
@@ -311,10 +310,21 @@ public final class RecordCodec {
 
         private Object of(Object record) {
             try {
-                return accessor.invoke(record);
+                return stored.get(record);
             } catch (ReflectiveOperationException bug) {
-                throw new IllegalStateException("cannot read " + accessor, bug);
+                throw new IllegalStateException("cannot read " + stored, bug);
             }
+        }
+    }
+
+    /// Reading the field is several times as fast as a native call of the accessor, see `Main`.
+    private static java.lang.reflect.Field stored(RecordComponent component) {
+        try {
+            var field = component.getDeclaringRecord().getDeclaredField(component.getName());
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException bug) {
+            throw new IllegalStateException("no field for " + component, bug);
         }
     }
 
@@ -323,12 +333,11 @@ public final class RecordCodec {
         for (RecordComponent component : type.getRecordComponents()) {
             String name = component.getName();
             TypeCodec codec = codec(component.getGenericType());
-            component.getAccessor().setAccessible(true);
             fields.add(new Field(name(component,
                             name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1)),
                     Optional.ofNullable(component.getAnnotation(Unsigned.class))
                     .map(unsigned -> upTo(unsigned.max(), codec)).orElse(codec),
-                    component.getAccessor(), component.isAnnotationPresent(WriteEmpty.class),
+                    stored(component), component.isAnnotationPresent(WriteEmpty.class),
                     component.isAnnotationPresent(Internal.class), since(component)));
         }
         return fields;

@@ -32,13 +32,11 @@ final class JvmFlags {
 
     /// The slow compiler waits five times as long as usual: it would work on code that only the
     /// start runs. It also inlines less, because the daemon runs much code and has no hot loop.
-    /// Most methods keep the fast compiler's code, which is smaller and faster without profiling.
+    /// The fast compiler must go on profiling, or the slow one's code lists tasks half as fast.
     private static final String COMPILER = """
             -XX:Tier4InvocationThreshold=25000 -XX:Tier4MinInvocationThreshold=3000
             -XX:Tier4CompileThreshold=75000 -XX:Tier4BackEdgeThreshold=200000
             -XX:MaxInlineLevel=5 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600
-            -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts
-            -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls
             """;
 
     static final List<String> DAEMON =

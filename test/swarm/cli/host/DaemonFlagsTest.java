@@ -28,7 +28,7 @@ class DaemonFlagsTest {
         Path java = Files.writeString(dir.resolve("bin/java"), """
                 #!/bin/sh
                 echo "$@"
-                exec '%s' $(echo "$@" | sed 's/Threshold\\|C1Profile/Gone/g; s/sun[.]nio/gone/')
+                exec '%s' $(echo "$@" | sed 's/Threshold/Gone/g; s/sun[.]nio/gone/')
                 """.formatted(Lab.java()));
         assertTrue(java.toFile().setExecutable(true));
         Map<String, String> later = Map.of("JAVA_HOME", dir.toString(),
