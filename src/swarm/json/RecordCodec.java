@@ -323,7 +323,7 @@ public final class RecordCodec {
             var field = component.getDeclaringRecord().getDeclaredField(component.getName());
             field.setAccessible(true);
             return field;
-        } catch (NoSuchFieldException bug) {
+        } catch (ReflectiveOperationException bug) {
             throw new IllegalStateException("no field for " + component, bug);
         }
     }
