@@ -378,11 +378,13 @@ final class PlannedSlotsTest extends AppStories {
     }
 
     @Test void aNodeThatRejectsATaskIsStillAvoidedInARollback() {
-        start(1, "", "'FailureAction':'rollback'");
+        start(1, "", "'FailureAction':'continue'");
         leader.rejecting.add(leader.node("n2"));
         change("\"Replicas\":1", "\"Replicas\":2");
         run(10);
-        deploy("missing");
+        deploy("new");
+        run(40);
+        rollBack();
         run(20);
         assertEquals("rollback_completed", updateState());
     }
