@@ -27,8 +27,8 @@ final class NftCopies {
     /// Why the last write has left a table without its copy; empty if each has one.
     private Optional<Problem> problem = Optional.empty();
 
-    /// Returns the operator's tables that have an input chain that may drop. The arguments are the
-    /// chains that iptables has listed.
+    /// Returns the operator's tables that have an input chain that may drop, or that sets a mark
+    /// for such a chain. The arguments are the chains that iptables has listed.
     List<NftTable> read(HostChains ipv4, HostChains ipv6) throws IOException {
         Subprocess.Result listed = Subprocess.find("nft").isEmpty() ? Subprocess.Result.NOTHING
                 : Command.run("", "nft", "list", "chains");
@@ -54,7 +54,8 @@ final class NftCopies {
                     "list table " + name).orFail(UNREADABLE);
             tables.add(NftTable.parse(name, text, inputs.get(name)));
         }
-        return tables.stream().filter(NftTable::mayDrop).toList();
+        return tables.stream().filter(its -> its.mayDrop()
+                || tables.stream().anyMatch(other -> other.needs(its))).toList();
     }
 
     private static boolean isListed(String chain, HostChains listed) {
@@ -66,7 +67,7 @@ final class NftCopies {
         List<RouteTables.Port> ports = open.stream().filter(its -> its.way() != OpenPort.Way.PROXY)
                 .map(OpenPort::port).toList();
         wanted.clear();
-        tables.stream().filter(_ -> !ports.isEmpty()).map(table -> table.copy(ports, host))
+        tables.stream().filter(_ -> !ports.isEmpty()).map(table -> table.copy(ports, host, tables))
                 .forEach(copy -> wanted.put(copy.name().replace(" ", " " + entry + "-") + "-"
                         + Ruleset.digest(List.of(copy.objects())), copy));
     }

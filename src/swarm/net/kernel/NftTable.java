@@ -79,6 +79,11 @@ record NftTable(String name, String objects) {
         return has("\\b(drop|reject|queue|xt)\\b|#");
     }
 
+    /// Returns whether these rules may decide with a mark that `other` sets.
+    boolean needs(NftTable other) {
+        return mayDrop() && has("\\bmark (?!set )") && other.has("\\bmark set ");
+    }
+
     /// Returns the notice for a table that closes all ports but some. Only the kernel knows which.
     Optional<Problem> notice() {
         boolean isFirewalld = name.equals("inet firewalld");
@@ -106,7 +111,8 @@ record NftTable(String name, String objects) {
     }
 
     /// Returns a table that applies these rules to other machines' new connections to some ports.
-    NftTable copy(List<RouteTables.Port> ports, PortRules.Host host) {
+    /// Its chains keep their place among those of `all` tables.
+    NftTable copy(List<RouteTables.Port> ports, PortRules.Host host, List<NftTable> all) {
         List<String> gate = new ArrayList<>(List.of("chain " + GATE + " {",
                 "ct state != new accept", "fib daddr type != local accept",
                 link("-i lo") + "accept", link("-i " + PortTunnel.DEVICE) + "accept"));
@@ -121,7 +127,7 @@ record NftTable(String name, String objects) {
                 .replaceAll(found -> found.group(1) == null ? drop(found.group()) : "$1");
         return new NftTable(name, String.join("\n", gate) + INPUT.matcher(rules).replaceAll(
                 chain -> "type filter hook prerouting priority "
-                        + (PRIORITY - chainsAfter(chain)) + ";$2\njump " + GATE));
+                        + (PRIORITY - chainsAfter(chain, all)) + ";$2\njump " + GATE));
     }
 
     /// Returns the statement that replaces a `reject`, whose reply may limit it to one family.
@@ -131,8 +137,8 @@ record NftTable(String name, String objects) {
         return name.startsWith("inet ") ? test + "drop" : "drop";
     }
 
-    private long chainsAfter(MatchResult chain) {
-        return INPUT.matcher(objects).results()
+    private static long chainsAfter(MatchResult chain, List<NftTable> all) {
+        return all.stream().flatMap(table -> INPUT.matcher(table.objects).results())
                 .filter(other -> Long.parseLong(other.group(1)) > Long.parseLong(chain.group(1)))
                 .count();
     }

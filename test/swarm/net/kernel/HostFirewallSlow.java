@@ -210,6 +210,21 @@ class HostFirewallSlow {
                 END""", CHECK, "ask"));
     }
 
+    @Test void markOfAnotherTableDecides() throws IOException {
+        String marks = """
+                nft -f - <<END
+                table inet bans {
+                  chain one { type filter hook input priority -10; ip saddr 10.77.1.4 mark set 8; }
+                }
+                END
+                """;
+        String wall = input("mark 8 drop");
+        for (String rules : List.of(marks + wall, wall + marks)) {
+            assertEquals(List.of("80,5432 80,5432 -", "80,5432 80,5432 -"),
+                    run(rules + "direct", CHECK, "ask"));
+        }
+    }
+
     @Test void jumpThatCannotBeCopiedAdmitsOnlyWhomItsChainAdmits() throws IOException {
         assertEquals("80,5432 80 80", run("""
                 iptables -N vpn; iptables -N inner; iptables -A vpn -j inner
