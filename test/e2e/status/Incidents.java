@@ -124,10 +124,11 @@ final class Incidents {
                     + "pause node2")).then(swarm("node update --availability pause node3"))
                     .then(drain()).then(Incidents::awaitMove),
                     status(1, "data_left", "tasks_fail", "old data"), offered("app.1 node1")),
-            new Incident("isolated-worker", site -> site.cluster.net().isolate(3),
+            new Incident("isolated-worker",
+                    shell(4, "iptables -t raw -I PREROUTING -i eth0 -j DROP"),
                     status(4, "no_manager", "", "node; " + Stream.of(1, 2, 3).map(SILENT::formatted)
                             .collect(Collectors.joining("; "))),
-                    site -> site.cluster.net().heal(3)),
+                    shell(4, "iptables -t raw -D PREROUTING -i eth0 -j DROP")),
             new Incident("left", site -> site.swarm(4, "leave").ok(),
                     status("node_left", "still listed"), offered("node rm")),
             new Incident("new-address", site -> {
