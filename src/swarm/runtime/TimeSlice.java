@@ -10,11 +10,13 @@ public final class TimeSlice {
     /// When the present turn is over, in monotonic ms.
     private long endMs = Time.now() + SLICE_MS;
 
-    /// Lets other threads run if the turn is over. It sleeps, because after `Thread.yield` the same
-    /// thread would often be the next one to run.
+    /// Lets other threads run if the turn is over. A carrier of the JDK serves one queue until that
+    /// is empty. Busy threads that only sleep would keep the queue of timers full, and those that
+    /// only yield another one. So a thread does both, and passes quickly through the first.
     public void yieldIfOver() {
         if (Time.now() >= endMs) {
             Time.pause(1);
+            Thread.yield();
             endMs = Time.now() + SLICE_MS;
         }
     }
