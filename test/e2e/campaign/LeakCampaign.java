@@ -65,6 +65,7 @@ public final class LeakCampaign implements AutoCloseable {
     /// Runs this many rounds of each kind.
     static void run(int cuts, int services, int memberships) throws IOException {
         try (LeakCampaign flat = new LeakCampaign()) {
+            flat.memberships(1);
             flat.streams(1);
             flat.services(1);
             Map<String, Integer> before = flat.atRest();
