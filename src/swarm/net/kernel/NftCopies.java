@@ -4,6 +4,7 @@ import static java.util.function.Predicate.not;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,13 +29,13 @@ final class NftCopies {
     private Optional<Problem> problem = Optional.empty();
 
     /// Returns the operator's tables that have an input chain that may drop, or that sets a mark
-    /// for such a chain. The arguments are the chains that iptables has listed.
+    /// for such a chain, oldest first. The arguments are the chains that iptables has listed.
     List<NftTable> read(HostChains ipv4, HostChains ipv6) throws IOException {
         Subprocess.Result listed = Subprocess.find("nft").isEmpty() ? Subprocess.Result.NOTHING
                 : Command.run("", "nft", "list", "chains");
         // A kernel with only the legacy iptables may lack nftables.
         String chains = ipv4.inNftables() ? listed.orFail(UNREADABLE) : listed.output();
-        Map<String, List<String>> inputs = new TreeMap<>();
+        Map<String, List<String>> inputs = new LinkedHashMap<>();
         present.clear();
         String table = "";
         String chain = "";

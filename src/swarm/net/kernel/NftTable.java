@@ -9,6 +9,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
 
@@ -111,7 +112,7 @@ record NftTable(String name, String objects) {
     }
 
     /// Returns a table that applies these rules to other machines' new connections to some ports.
-    /// Its chains keep their place among those of `all` tables.
+    /// Its chains keep their place among those of `all` tables, of which the oldest is first.
     NftTable copy(List<RouteTables.Port> ports, PortRules.Host host, List<NftTable> all) {
         List<String> gate = new ArrayList<>(List.of("chain " + GATE + " {",
                 "ct state != new accept", "fib daddr type != local accept",
@@ -137,10 +138,17 @@ record NftTable(String name, String objects) {
         return name.startsWith("inet ") ? test + "drop" : "drop";
     }
 
-    private static long chainsAfter(MatchResult chain, List<NftTable> all) {
-        return all.stream().flatMap(table -> INPUT.matcher(table.objects).results())
-                .filter(other -> Long.parseLong(other.group(1)) > Long.parseLong(chain.group(1)))
-                .count();
+    /// Of two chains with one priority, the kernel runs the older one last.
+    private long chainsAfter(MatchResult chain, List<NftTable> all) {
+        long priority = Long.parseLong(chain.group(1));
+        return priorities(all).filter(other -> other > priority).count()
+                + priorities(all.subList(0, all.indexOf(this))).filter(older -> older == priority)
+                        .count();
+    }
+
+    private static LongStream priorities(List<NftTable> tables) {
+        return tables.stream().flatMap(table -> INPUT.matcher(table.objects).results())
+                .mapToLong(chain -> Long.parseLong(chain.group(1)));
     }
 
     /// Translates a match of iptables for an interface.

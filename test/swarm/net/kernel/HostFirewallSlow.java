@@ -225,6 +225,21 @@ class HostFirewallSlow {
         }
     }
 
+    @Test void tablesOfOnePriorityKeepTheOrderOfTheirLoading() throws IOException {
+        String marks = """
+                nft -f - <<END
+                table inet bans {
+                  chain one { type filter hook input priority 0; ip saddr 10.77.1.4 mark set 8; }
+                }
+                END
+                """;
+        String wall = input("mark 8 drop");
+        assertEquals(List.of("80,5432 80,5432 -", "80,5432 80,5432 -"),
+                run(wall + marks + "direct", CHECK, "ask"));
+        String all = "80,5432 80,5432 80,5432";
+        assertEquals(List.of(all, all), run(marks + wall + "direct", CHECK, "ask"));
+    }
+
     @Test void jumpThatCannotBeCopiedAdmitsOnlyWhomItsChainAdmits() throws IOException {
         assertEquals("80,5432 80 80", run("""
                 iptables -N vpn; iptables -N inner; iptables -A vpn -j inner
