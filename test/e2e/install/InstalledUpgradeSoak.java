@@ -91,8 +91,8 @@ class InstalledUpgradeSoak {
         Path old = Files.createDirectories(node(1).file("/root/old"));
         ReleasedJar.unpack(ReleasedJar.LAST, old);
         CommandResult.run("sh", "-ec", "cd \"$0\"; make bundle; mv build/*.tar.gz .; "
-                + "rm -r build test; cp \"$1\" ..", old.toString(), BundleSoak.archive().toString())
-                .ok();
+                + "rm -r build/bundle test; cp \"$1\" ..", old.toString(),
+                BundleSoak.archive().toString()).ok();
         node(1).installPackages();
         node(1).sh("cp swarm/swarm.jar .");
         node(1).stop();
