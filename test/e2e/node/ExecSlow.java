@@ -145,6 +145,10 @@ class ExecSlow {
                 + TestPaths.jar() + " -H " + cluster.node(1).host() + " service run " + options
                 + " web sh -c 'echo 1; until [ -e /go ]; do sleep 0.1; done; echo 2'").start();
         assertEquals("1", client.inputReader().readLine());
+        // The output can overtake the node's report, and a cut before that has another message.
+        Lab.await("the manager knows that it runs", () -> !cluster.node(1)
+                .docker("node", "ps", "node3", "--format", "{{.CurrentState}}").ok().text()
+                .contains("Starting"));
         return client;
     }
 
