@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import run.TestPaths;
 import swarm.core.model.NodeId;
 import swarm.core.model.Problem;
 import swarm.core.routes.RouteTables;
@@ -79,9 +80,11 @@ final class GuardedHost {
     static List<String> run(String... steps) throws IOException {
         TestEngine.need("own".equals(System.getenv("SWARM_TEST_WORLD")),
                 "namespaces are made in a world of the tests' own (root, unshare)");
+        // Only the jar has a planted bug.
+        String classPath = TestPaths.jar() + ":" + System.getProperty("java.class.path");
         List<String> command = new ArrayList<>(List.of("unshare", "--net", "--mount",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
-                System.getProperty("java.class.path"), GuardedHost.class.getName()));
+                classPath, GuardedHost.class.getName()));
         command.addAll(List.of(steps));
         return CommandResult.run(command.toArray(String[]::new)).ok().lines();
     }
