@@ -27,9 +27,9 @@ record NftTable(String name, String objects) {
     private static final Pattern IGNORED =
             Pattern.compile("(?m)^.*\\sjump " + Ruleset.NAME + "\n|\t# count \\d+$");
     private static final Pattern WORD = Pattern.compile("[\\w./-]+");
-    /// `reject` is not valid at that hook before Linux 5.11. Quoted text is the group.
-    private static final Pattern REJECT = Pattern.compile(
-            "(\"[^\"\n]*\")|(?<=[\t ])reject(?: with \\w+ (?:type )?\\S+)?(?=\\s)");
+    /// The statements that a copy changes. Quoted text is the group.
+    private static final Pattern REPLACED = Pattern.compile("(\"[^\"\n]*\")|(?<=[\t ])"
+            + "(?:meta mark set|reject(?: with \\w+ (?:type )?\\S+)?)(?=\\s)");
     /// A set whose members may expire. The groups are its head and its members.
     private static final Pattern EXPIRING =
             Pattern.compile("(?ms)^(\t\t(?:flags \\S*)?timeout\\b[^{}]*\\{)(.*)");
@@ -42,11 +42,20 @@ record NftTable(String name, String objects) {
     private static final Pattern INPUT = Pattern.compile(HOOK + "priority (-?\\d+);(.*)");
     /// How `nft` lists a match of iptables that it cannot translate.
     private static final String UNTRANSLATED = "(?m)^[^\"\n]*(#|\\bxt \\w+ )";
-    /// That of the last input chain: after the marks of `mangle`, and before the translation.
-    private static final int PRIORITY = -101;
+    /// That of the last input chain: after the marks of `mangle`, and before [#CLEAR].
+    private static final int PRIORITY = -102;
     /// The chains that a copy has in addition.
     private static final String GATE = PortRules.OWNER + "-GATE";
     private static final String PORTS = PortRules.OWNER + "-PORTS";
+    /// The `meta priority` of a packet that a copy has marked, until [#CLEAR].
+    private static final String MARKED = "5300:1";
+    /// An input chain runs after the routing, so no route may depend on a mark that a copy has set.
+    private static final String CLEAR = """
+            chain %s-CLEAR {
+            type filter hook prerouting priority %d;
+            meta priority %s meta priority set none meta mark set 0
+            }
+            """.formatted(PortRules.OWNER, PRIORITY + 1, MARKED);
 
     /// Reads the output of `nft --stateless --numeric-priority list table`, for these input chains.
     static NftTable parse(String name, String listed, List<String> chains) {
@@ -123,15 +132,21 @@ record NftTable(String name, String objects) {
         ports.stream().filter(port -> port.subnet().isEmpty() || !name.startsWith("ip6 "))
                 .forEach(port -> gate.add(port.subnet().map(its -> "ip daddr " + its + " ")
                         .orElse("") + port.protocol() + " dport " + port.number() + " return"));
-        gate.add("accept\n}\n");
-        String rules = REJECT.matcher(objects)
-                .replaceAll(found -> found.group(1) == null ? drop(found.group()) : "$1");
+        gate.add("accept\n}\n" + (has("\\bmeta mark set ") ? CLEAR : ""));
+        String rules = REPLACED.matcher(objects)
+                .replaceAll(found -> found.group(1) == null ? replaced(found.group()) : "$1");
         return new NftTable(name, String.join("\n", gate) + INPUT.matcher(rules).replaceAll(
                 chain -> "type filter hook prerouting priority "
                         + (PRIORITY - chainsAfter(chain, all)) + ";$2\njump " + GATE));
     }
 
-    /// Returns the statement that replaces a `reject`, whose reply may limit it to one family.
+    private String replaced(String statement) {
+        return statement.startsWith("reject") ? drop(statement)
+                : "meta priority set " + MARKED + " " + statement;
+    }
+
+    /// Returns the statement that replaces a `reject`, which is not valid at that hook before Linux
+    /// 5.11. Its reply may limit it to one family.
     private String drop(String reject) {
         String test = reject.contains(" icmp ") ? "meta nfproto ipv4 "
                 : reject.contains(" icmpv6 ") ? "meta nfproto ipv6 " : "";

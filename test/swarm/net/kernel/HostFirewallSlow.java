@@ -225,6 +225,22 @@ class HostFirewallSlow {
         }
     }
 
+    @Test void markOfAnInputChainChoosesNoRoute() throws IOException {
+        String rules = input("""
+                ip saddr 10.77.1.2 mark set 8 comment "meta mark set 8"
+                ip saddr 10.77.1.3 mark set ip saddr map { 10.77.1.3 : 8 }
+                ip saddr 10.77.1.4 mark set mark | 16; mark 16 drop""")
+                + "ip rule add fwmark 8 blackhole; ";
+        assertEquals(List.of("80,5432 80,5432 -", "80,5432 80,5432 -"),
+                run(rules + "direct", CHECK, "ask"));
+    }
+
+    @Test void markFromBeforeTheInputChainsStays() throws IOException {
+        assertEquals(List.of("- 80,5432 -"), run(input("ip saddr 10.77.1.4 mark set 8 drop") + """
+                iptables -t mangle -A PREROUTING -s 10.77.1.2 -j MARK --set-mark 8
+                iptables -A FORWARD -m mark --mark 8 -j DROP""", CHECK, "ask"));
+    }
+
     @Test void tablesOfOnePriorityKeepTheOrderOfTheirLoading() throws IOException {
         String marks = """
                 nft -f - <<END
