@@ -50,12 +50,9 @@ record NftTable(String name, String objects) {
     /// The `meta priority` of a packet that a copy has marked, until [#CLEAR].
     private static final String MARKED = "5300:1";
     /// An input chain runs after the routing, so no route may depend on a mark that a copy has set.
-    private static final String CLEAR = """
-            chain %s-CLEAR {
-            type filter hook prerouting priority %d;
-            meta priority %s meta priority set none meta mark set 0
-            }
-            """.formatted(PortRules.OWNER, PRIORITY + 1, MARKED);
+    private static final String CLEAR = "chain " + PortRules.OWNER + "-CLEAR {\n"
+            + "type filter hook prerouting priority " + (PRIORITY + 1) + ";\n"
+            + "meta priority " + MARKED + " meta priority set none meta mark set 0\n}\n";
 
     /// Reads the output of `nft --stateless --numeric-priority list table`, for these input chains.
     static NftTable parse(String name, String listed, List<String> chains) {
