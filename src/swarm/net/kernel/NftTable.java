@@ -29,7 +29,7 @@ record NftTable(String name, String objects) {
     private static final Pattern WORD = Pattern.compile("[\\w./-]+");
     /// The statements that a copy changes. Quoted text is the group.
     private static final Pattern REPLACED = Pattern.compile("(\"[^\"\n]*\")|(?<=[\t ])"
-            + "(?:meta mark set|reject(?: with \\w+ (?:type )?\\S+)?)(?=\\s)");
+            + "(?:meta mark set 0x\\w+|reject(?: with \\w+ (?:type )?\\S+)?)(?=\\s)");
     /// A set whose members may expire. The groups are its head and its members.
     private static final Pattern EXPIRING =
             Pattern.compile("(?ms)^(\t\t(?:flags \\S*)?timeout\\b[^{}]*\\{)(.*)");
@@ -47,12 +47,14 @@ record NftTable(String name, String objects) {
     /// The chains that a copy has in addition.
     private static final String GATE = PortRules.OWNER + "-GATE";
     private static final String PORTS = PortRules.OWNER + "-PORTS";
-    /// The `meta priority` of a packet that a copy has marked, until [#CLEAR].
+    /// The `meta priority` of a packet whose mark a copy has overwritten, until [#CLEAR]. A mark
+    /// that is computed may hold one from before the copies, which the routing needs.
     private static final String MARKED = "5300:1";
-    /// An input chain runs after the routing, so no route may depend on a mark that a copy has set.
+    /// An input chain runs after the routing, so the copies' marks go before it, and ours returns.
     private static final String CLEAR = "chain " + PortRules.OWNER + "-CLEAR {\n"
             + "type filter hook prerouting priority " + (PRIORITY + 1) + ";\n"
-            + "meta priority " + MARKED + " meta priority set none meta mark set 0\n}\n";
+            + "meta priority " + MARKED + " meta priority set none meta mark set 0\n"
+            + "ct mark " + SharedSubnets.MARK + " meta mark set ct mark\n}\n";
 
     /// Reads the output of `nft --stateless --numeric-priority list table`, for these input chains.
     static NftTable parse(String name, String listed, List<String> chains) {

@@ -31,7 +31,7 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
     static final String OWNER = "SWARM-LAN";
 
     /// Also the number of the routing table.
-    private static final long MARK = 0x53000100L;
+    static final long MARK = 0x53000100L;
     private static final String IS_MARKED = "-m connmark --mark 0x" + Long.toHexString(MARK);
     static final String IS_UNMARKED = "-m connmark ! --mark 0x" + Long.toHexString(MARK);
     private static final String NEW = "-m conntrack --ctstate NEW";

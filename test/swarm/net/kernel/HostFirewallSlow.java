@@ -228,7 +228,6 @@ class HostFirewallSlow {
     @Test void markOfAnInputChainChoosesNoRoute() throws IOException {
         String rules = input("""
                 ip saddr 10.77.1.2 mark set 8 comment "meta mark set 8"
-                ip saddr 10.77.1.3 mark set ip saddr map { 10.77.1.3 : 8 }
                 ip saddr 10.77.1.4 mark set mark | 16; mark 16 drop""")
                 + "ip rule add fwmark 8 blackhole; ";
         assertEquals(List.of("80,5432 80,5432 -", "80,5432 80,5432 -"),
@@ -236,9 +235,20 @@ class HostFirewallSlow {
     }
 
     @Test void markFromBeforeTheInputChainsStays() throws IOException {
-        assertEquals(List.of("- 80,5432 -"), run(input("ip saddr 10.77.1.4 mark set 8 drop") + """
+        assertEquals(List.of("- 80,5432 -"), run(input("""
+                mark set ip saddr map { 10.77.1.9 : 1 }; mark set mark & 0xff
+                ip saddr 10.77.1.4 mark set 8 drop""") + """
                 iptables -t mangle -A PREROUTING -s 10.77.1.2 -j MARK --set-mark 8
                 iptables -A FORWARD -m mark --mark 8 -j DROP""", CHECK, "ask"));
+    }
+
+    @Test void clientOfASharedSubnetKeepsItsMark() throws IOException {
+        String rules = input("tcp dport 80 mark set 8; mark set mark | 16; tcp dport 9 drop");
+        assertEquals(List.of("80,5432 - -"), run(rules + """
+                mark=0x53000100
+                iptables -t mangle -A PREROUTING -s 10.77.1.2 -j CONNMARK --set-mark $mark
+                iptables -t mangle -A PREROUTING -j CONNMARK --restore-mark
+                iptables -A FORWARD -m mark ! --mark $mark -j DROP""", CHECK, "ask"));
     }
 
     @Test void tablesOfOnePriorityKeepTheOrderOfTheirLoading() throws IOException {
