@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import run.TestPaths;
 
 /// `make e2e KIND=vm`: a node in a container, the README, a drain and a move of a database, a
@@ -35,7 +36,7 @@ public final class VmCampaign {
     private static final String START_CONTAINER = """
             tar -C / -c bin sbin lib lib64 etc | docker import - node
             docker run -d --name node --privileged --cgroupns host -e container=docker -w /root \\
-                -v /root:/root:ro -v /usr:/usr:ro -v /var/lib --tmpfs /usr/lib/modules \\
+                -v /root:/root:ro -v /usr:/usr:ro -v node:/var/lib --tmpfs /usr/lib/modules \\
                 --tmpfs /run:exec --tmpfs /tmp:exec node sh -c 'dockerd & swarm daemon'
             rmmod br_netfilter nf_conntrack_netlink
             """;
@@ -104,7 +105,8 @@ public final class VmCampaign {
             await(1, "test -e /sys/module/" + module);
         }
         await(1, IN_CONTAINER + "swarm status --check");
-        run(1, "docker rm --force --volumes node; sync").ok();
+        // `docker rm --volumes` succeeds even if a volume stays.
+        run(1, "docker rm --force node; docker volume rm node; sync").ok();
         cutPower();
         System.out.println(LocalTime.now().withNano(0) + " a container has loaded " + MODULES);
     }
@@ -130,7 +132,8 @@ public final class VmCampaign {
         await(2, "test -z \"$(docker ps -q)\"");
         await(1, "test $(docker ps -qf name=demo_ | wc -l) = 3");
         await(1, "swarm service ps --no-trunc db | grep 'waiting for data on node2'");
-        assertEquals("", run(1, "docker volume ls -q").ok().text());
+        assertEquals("", run(1, "docker volume ls -q | xargs -r docker volume inspect").ok()
+                .text());
         run(1, "swarm service move db.1 node1").ok();
         database.checkRows();
         database.addRows();
@@ -227,6 +230,6 @@ public final class VmCampaign {
     private CommandResult script(String verb, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", SCRIPT, verb, dir.toString()));
         command.addAll(List.of(arguments));
-        return CommandResult.run(command.toArray(String[]::new));
+        return CommandResult.run(Map.of(), command, PATIENCE.toSeconds());
     }
 }
