@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
+import swarm.core.model.DataWait;
 import swarm.core.model.FetchOrder;
 import swarm.core.model.Mount;
 import swarm.core.model.Node;
@@ -96,7 +97,8 @@ public final class DrainMoves implements ControlLoop {
                 && next.spec().restart().conditionOrAny() != RestartPolicy.Condition.NONE;
         return runsAgain && MoveGroup.hasHome(slot) && slot.isPinned(next)
                 && next.spec().mounts().stream().noneMatch(Mount::isNamedLocalVolume)
-                && !slot.service().spec().labels().containsKey(Storage.LABEL)
+                && Stream.of(Storage.LABEL, DataWait.LABEL)
+                        .noneMatch(slot.service().spec().labels()::containsKey)
                 && new DataHomes(slot.view()).lackAtHome(slot, next).isEmpty();
     }
 
