@@ -11,7 +11,7 @@ final class MaintenanceSimulationSlow {
     /// paused update, a rebalance that loses a host, a placement after a failed update, a
     /// result that arrives after the order to stop (two), and a drain despite a label (two).
     private static final long[] SEEDS = {1, 2, 3, 4, 32, 44, 110, 273, 610, 6026, 7589,
-        17995396482355L, 17995396482438L};
+            17995396482355L, 17995396482438L};
 
     @Test void everythingHoldsInAllSeeds() {
         LongStream.of(SEEDS).forEach(seed -> assertDoesNotThrow(

@@ -285,7 +285,8 @@ class MoveGroupTest {
     }
 
     @ParameterizedTest @ValueSource(strings = {"--mount src=queue,dst=/q",
-            "--label swarm.data=pinned", "--constraint node.hostname==a"})
+            "--label swarm.data=pinned", "--label swarm.data-wait=forever",
+            "--constraint node.hostname==a"})
     void drainLeavesASlotWhosePartnerMustStay(String tie) {
         site.createOn("a", "upload", PATH + "/spool");
         site.createOn("a", "worker", PATH + "/spool");

@@ -95,10 +95,10 @@ public final class DrainMoves implements ControlLoop {
         Task next = slot.nextTask();
         boolean runsAgain = slot.isLive() && !slot.finished() && !slot.service().isJob()
                 && next.spec().restart().conditionOrAny() != RestartPolicy.Condition.NONE;
-        return runsAgain && MoveGroup.hasHome(slot) && slot.isPinned(next)
+        boolean isLabelled = Stream.of(Storage.LABEL, DataWait.LABEL)
+                .anyMatch(slot.service().spec().labels()::containsKey);
+        return runsAgain && !isLabelled && MoveGroup.hasHome(slot) && slot.isPinned(next)
                 && next.spec().mounts().stream().noneMatch(Mount::isNamedLocalVolume)
-                && Stream.of(Storage.LABEL, DataWait.LABEL)
-                        .noneMatch(slot.service().spec().labels()::containsKey)
                 && new DataHomes(slot.view()).lackAtHome(slot, next).isEmpty();
     }
 
