@@ -29,11 +29,16 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
         boolean available = home.schedulableAsHome() && home.reports();
         HomeWait cause = available ? HomeWait.UNSUITABLE : HomeWait.UNAVAILABLE;
         HomeWait before = slot.roles().home().waited();
+        String excluded = "excluded " + home.id();
+        if (!slot.service().spec().taskTemplate().allows(home)) {
+            // A slot that needs a task returns its turn. The time goes on counting until the next.
+            timers.keep(excluded);
+        }
         Optional<DataWait> whileExcluded =
                 Storage.waitAtDrain(slot.service().spec()).filter(_ -> isExcluded());
         if (whileExcluded.isPresent()) {
             boolean isOver = before != HomeWait.NOT_OVER
-                    || timers.passed("excluded " + home.id(), whileExcluded.get().ms());
+                    || timers.passed(excluded, whileExcluded.get().ms());
             return isOver ? HomeWait.UNAVAILABLE : HomeWait.NOT_OVER;
         }
         if (!home.down() && (runsAtHome() || available && failsElsewhereToo())) {

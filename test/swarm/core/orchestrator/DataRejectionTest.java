@@ -68,4 +68,34 @@ final class DataRejectionTest {
         db.leader.pass(119_000);
         assertEquals(Optional.empty(), db.newest().nodeId());
     }
+
+    /// The slot needs a task, so it returns each turn for which it finds no node.
+    @Test void returnedTurnsDoNotBeginTheWaitAgain() {
+        DataFixture db = excludedByAnUpdate();
+        db.leader.report(db.first, TaskState.FAILED);
+        refuse(db, List.of(db.home), TaskState.REJECTED, 59_000);
+        assertEquals(List.of(), db.leader.view.tasksOn(db.spare));
+        refuse(db, List.of(db.home), TaskState.REJECTED, 30_000);
+        db.run(5_000);
+        db.assertRunsOn(db.spare);
+    }
+
+    @Test void crashesAtAnExcludedHomeDoNotBeginTheWaitAgain() {
+        DataFixture db = excludedByAnUpdate();
+        for (int crashes = 0; crashes < 2; crashes++) {
+            assertEquals(List.of(), db.leader.view.tasksOn(db.spare));
+            db.leader.report(db.running().getFirst(), TaskState.FAILED);
+            db.run(40_000);
+        }
+        db.assertRunsOn(db.spare);
+    }
+
+    private static DataFixture excludedByAnUpdate() {
+        String more = "'Labels':{'swarm.data-wait':'1m'},"
+                + "'UpdateConfig':{'FailureAction':'continue'}";
+        DataFixture db = new DataFixture("", more);
+        db.run(DataFixture.PROVED_MS);
+        db.leader.update(DB, DataFixture.spec(1, "i", DataFixture.NOT_HOME, more));
+        return db;
+    }
 }
