@@ -30,7 +30,7 @@ record HomeWaiter(SlotState slot, Node home, SlotTimers timers) {
         HomeWait cause = available ? HomeWait.UNSUITABLE : HomeWait.UNAVAILABLE;
         HomeWait before = slot.roles().home().waited();
         String excluded = "excluded " + home.id();
-        if (!slot.service().spec().taskTemplate().allows(home)) {
+        if (!slot.service().updatePaused() && !slot.service().spec().taskTemplate().allows(home)) {
             // A slot that needs a task returns its turn. The time goes on counting until the next.
             timers.keep(excluded);
         }

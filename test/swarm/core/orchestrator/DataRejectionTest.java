@@ -71,7 +71,7 @@ final class DataRejectionTest {
 
     /// The slot needs a task, so it returns each turn for which it finds no node.
     @Test void returnedTurnsDoNotBeginTheWaitAgain() {
-        DataFixture db = excludedByAnUpdate();
+        DataFixture db = excludedByAnUpdate("continue");
         db.leader.report(db.first, TaskState.FAILED);
         refuse(db, List.of(db.home), TaskState.REJECTED, 59_000);
         assertEquals(List.of(), db.leader.view.tasksOn(db.spare));
@@ -81,7 +81,7 @@ final class DataRejectionTest {
     }
 
     @Test void crashesAtAnExcludedHomeDoNotBeginTheWaitAgain() {
-        DataFixture db = excludedByAnUpdate();
+        DataFixture db = excludedByAnUpdate("continue");
         for (int crashes = 0; crashes < 2; crashes++) {
             assertEquals(List.of(), db.leader.view.tasksOn(db.spare));
             db.leader.report(db.running().getFirst(), TaskState.FAILED);
@@ -90,12 +90,27 @@ final class DataRejectionTest {
         db.assertRunsOn(db.spare);
     }
 
-    private static DataFixture excludedByAnUpdate() {
-        String more = "'Labels':{'swarm.data-wait':'1m'},"
-                + "'UpdateConfig':{'FailureAction':'continue'}";
-        DataFixture db = new DataFixture("", more);
+    @Test void pauseOfTheUpdateEndsTheWait() {
+        DataFixture db = excludedByAnUpdate("pause");
+        db.leader.report(db.first, TaskState.FAILED);
+        db.run(120_000);
+        db.assertRunsOn(db.home);
+        db.leader.update(DB, DataFixture.spec(1, "j", DataFixture.NOT_HOME, waits("pause")));
+        db.run(59_000);
+        assertEquals(List.of(), db.leader.view.tasksOn(db.spare));
+        db.run(10_000);
+        db.assertRunsOn(db.spare);
+    }
+
+    private static DataFixture excludedByAnUpdate(String failureAction) {
+        DataFixture db = new DataFixture("", waits(failureAction));
         db.run(DataFixture.PROVED_MS);
-        db.leader.update(DB, DataFixture.spec(1, "i", DataFixture.NOT_HOME, more));
+        db.leader.update(DB, DataFixture.spec(1, "i", DataFixture.NOT_HOME, waits(failureAction)));
         return db;
+    }
+
+    private static String waits(String failureAction) {
+        return "'Labels':{'swarm.data-wait':'1m'},'UpdateConfig':{'FailureAction':'" + failureAction
+                + "'}";
     }
 }
