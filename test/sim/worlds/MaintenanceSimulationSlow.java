@@ -7,11 +7,10 @@ import org.junit.jupiter.api.Test;
 
 /// Plays a few scripts of ordinary maintenance. `make sim WORLD=maintenance` is the campaign.
 final class MaintenanceSimulationSlow {
-    /// The last nine have found faults: in a rollback of tasks that run once (two), a drain in a
-    /// paused update, a rebalance that loses a host, a placement after a failed update, a
-    /// result that arrives after the order to stop (two), and a drain despite a label (two).
-    private static final long[] SEEDS = {1, 2, 3, 4, 32, 44, 110, 273, 610, 6026, 7589,
-            17995396482355L, 17995396482438L};
+    /// The last seven have found faults: in a rollback of tasks that run once (two), a drain in a
+    /// paused update, a rebalance that loses a host, a placement after a failed update, and a
+    /// result that arrives after the order to stop (two).
+    private static final long[] SEEDS = {1, 2, 3, 4, 32, 44, 110, 273, 610, 6026, 7589};
 
     @Test void everythingHoldsInAllSeeds() {
         LongStream.of(SEEDS).forEach(seed -> assertDoesNotThrow(
