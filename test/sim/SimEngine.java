@@ -87,12 +87,8 @@ public final class SimEngine {
     /// The services whose containers cannot be created here, as if a bind source were missing.
     public final TreeSet<String> refused = new TreeSet<>();
 
-    /// Takes the next step of a move's copy. In most worlds there is nothing to copy, and a drain
-    /// finds no host with the same files, because a task writes its own data to its paths.
-    public Function<EngineCall.FetchVolumes, EngineAnswer> fetcher =
-            call -> call.copy().onlyCompares()
-                    ? new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "it has other files")
-                    : new EngineAnswer.Done();
+    /// Takes the next step of a move's copy. In most worlds there is nothing to copy.
+    public Function<EngineCall.FetchVolumes, EngineAnswer> fetcher = SimVolumes::fetchNothing;
 
     public SimEngine(RandomGenerator random) {
         this.random = random;

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.engine.Container;
+import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineCall.ContainerRequest;
 import swarm.core.model.Mount;
@@ -112,6 +113,13 @@ public final class SimVolumes {
         for (String volume : writable(request)) {
             writing.get(volume).removeIf(writer -> writer.container.equals(request.name()));
         }
+    }
+
+    /// A drain finds no host with the same files, because a task writes its own data to its paths.
+    static EngineAnswer fetchNothing(EngineCall.FetchVolumes call) {
+        return call.copy().onlyCompares()
+                ? new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "it has other files")
+                : new EngineAnswer.Done();
     }
 
     static List<String> writable(ContainerRequest request) {
