@@ -5,7 +5,7 @@ package swarm;
 ///
 /// Leaves to others: what nodes can read of each other's data (`json.Since`).
 public final class Program {
-    public static final String VERSION = "0.15.0";
+    public static final String VERSION = "0.16.0";
 
     private Program() { }
 }

@@ -17,7 +17,8 @@ gate='git:git dockerd:docker.io /usr/bin/docker:docker.io iptables:iptables nft:
     ps:procps /usr/share/doc/busybox-static:busybox-static strace:strace openssl:openssl man:man-db
     zsh:zsh docker-registry:docker-registry shellcheck:shellcheck /usr/lib/systemd/systemd:systemd
     /usr/lib/python3/dist-packages/docker/__init__.py:python3-docker faketime:faketime
-    /usr/lib/jvm/java-*-openjdk-*/bin/java:default-jre-headless udevadm:udev ipset:ipset'
+    /usr/lib/jvm/java-*-openjdk-*/bin/java:default-jre-headless udevadm:udev ipset:ipset
+    setfacl:acl'
 soak='chromium:chromium qemu-x86_64:qemu-user debootstrap:debootstrap
     promtool:prometheus /usr/lib/postgresql/*/bin/pgbench:postgresql
     haproxy:haproxy nginx:nginx-light wrk:wrk etcd:etcd-server'

@@ -19,9 +19,9 @@ import java.lang.annotation.Target;
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD, ElementType.TYPE})
 public @interface Since {
     /// The number of this release. It is increased with the first change after a publication.
-    int RELEASE = 14;
+    int RELEASE = 15;
     /// The oldest release that may run in one swarm with this one. Files of all releases are read.
-    int OLDEST_PEER = 13;
+    int OLDEST_PEER = 14;
 
     /// The number of the release.
     int value();

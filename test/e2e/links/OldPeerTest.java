@@ -20,8 +20,8 @@ import swarm.io.wire.TestLinks;
 
 /// A node of a release before the oldest peer is refused with the way out, whichever end dials.
 final class OldPeerTest {
-    private static final List<String> OLD = List.of("swarm-agent/14");
-    private static final String WAY_OUT = "upgrade the swarm to 0.14.0 first";
+    private static final List<String> OLD = List.of("swarm-agent/15");
+    private static final String WAY_OUT = "upgrade the swarm to 0.15.0 first";
 
     @Test void oldNodeThatDialsReceivesTheReason() throws IOException {
         try (LinkFixture fixture = new LinkFixture()) {

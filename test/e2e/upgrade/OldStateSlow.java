@@ -39,6 +39,7 @@ class OldStateSlow {
     private static final String NAMES_PASSPHRASE = "grüße aus 0.13.0";
     private static final String HOMES = "028acf2e-homes";
     private static final String HOMES_PASSPHRASE = "grüße aus 0.14.0";
+    private static final String NOTES = "41e3a8f9-notes";
     static final Path GOLDEN = TestPaths.dir().resolve("golden/state");
 
     @Test
@@ -200,6 +201,21 @@ class OldStateSlow {
     @Test
     void exportOfTheFourteenthReleaseIsImported() throws IOException {
         assertImported(HOMES, HOMES_PASSPHRASE);
+    }
+
+    @Test
+    void killedNodeOfTheFifteenthReleaseHasItsNetworksAndTasks() throws IOException {
+        assertOpens(NOTES);
+    }
+
+    @Test
+    void backupOfTheFifteenthReleaseIsRestored() throws IOException {
+        assertRestored(NOTES, HOMES_PASSPHRASE);
+    }
+
+    @Test
+    void exportOfTheFifteenthReleaseIsImported() throws IOException {
+        assertImported(NOTES, HOMES_PASSPHRASE);
     }
 
     static void assertImported(String recorded, String passphrase) throws IOException {

@@ -13,7 +13,7 @@ import run.TestPaths;
 /// commit in the cache that has JUnit.
 public final class ReleasedJar {
     /// The commit of the last release, from which the gate upgrades.
-    public static final String LAST = "028acf2e";
+    public static final String LAST = "41e3a8f9";
 
     private static final Path ROOT = TestPaths.dir().getParent();
     private static final String GIT = "git -c safe.directory='*' -C '" + ROOT + "'";

@@ -25,7 +25,7 @@ class RollingUpgradeSlow extends StackHosts {
     @Test @Timeout(1_200)
     void stackKeepsItsContainersAndIsServedAtEveryStep() throws IOException {
         String released = ReleasedJar.of(ReleasedJar.LAST);
-        String old = "0.14.0";
+        String old = "0.15.0";
         form(released);
         deploy(1);
         List<String> containers = containers();

@@ -19,11 +19,11 @@ import run.TestPaths;
 class UpgradeSoak {
     private static final String THIS = TestPaths.jar();
     private static final int MANAGERS = 3;
-    private static final String WAY_OUT = "upgrade the swarm to 0.14.0 first";
+    private static final String WAY_OUT = "upgrade the swarm to 0.15.0 first";
 
     /// The upgraded manager has no leader until the others follow it.
     @ParameterizedTest
-    @ValueSource(strings = {"eb74e20", "8f0529d6"})
+    @ValueSource(strings = {"eb74e20", "028acf2e"})
     void olderDaemonIsRefusedWithTheWayOut(String commit) throws IOException {
         try (TestCluster cluster = TestCluster.of(MANAGERS, ReleasedJar.of(commit))) {
             cluster.heartbeat("60s");

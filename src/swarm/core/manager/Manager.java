@@ -97,7 +97,7 @@ public final class Manager {
     public List<ManagerOutput> step(long now, Instant wallClock, ManagerInput input) {
         outputs = new ArrayList<>();
         Moment moment = new Moment(now, wallClock, random, 0,
-                raftId -> quorum.reachability(new MemberId(raftId), now));
+                raftId -> quorum.reachability(new MemberId(raftId), now), false);
         quorum.onStep(committed, now);
         applyQueue.begin(input instanceof ManagerInput.Tick || isLeading());
         updateTimeouts(moment);

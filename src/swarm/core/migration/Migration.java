@@ -18,6 +18,7 @@ import swarm.core.model.SlotRoles;
 import swarm.core.model.Task;
 import swarm.core.model.TaskId;
 import swarm.core.model.TaskState;
+import swarm.core.model.Volume;
 import swarm.core.slots.SlotState;
 import swarm.core.store.Change;
 import swarm.core.store.ControlLoop;
@@ -32,6 +33,7 @@ import swarm.core.store.View;
 /// - A service whose update has failed knows the task that was the reason.
 /// - A service knows its former images by their digests alone.
 /// - A task without a node may not start yet.
+/// - An old copy of a volume has a note.
 /// - The error of a task has a kind.
 /// - A slot with more than its first task has stored roles.
 /// - A task without a role is shut down.
@@ -42,10 +44,13 @@ public final class Migration implements ControlLoop {
     private final TreeSet<NodeId> nodes = new TreeSet<>();
     private final TreeSet<ServiceId> services = new TreeSet<>();
     private final TreeSet<TaskId> tasks = new TreeSet<>();
+    private final TreeSet<String> volumes = new TreeSet<>();
     private final TreeSet<Slot> slots = new TreeSet<>();
 
     @Override public void onStart(View view, Moment moment) {
         view.nodes().stream().filter(Migration::hasOnlyCauses).map(Node::id).forEach(nodes::add);
+        view.volumeTable().all().stream().filter(StaleCopies::lacksNote).map(Volume::key)
+                .forEach(volumes::add);
     }
 
     @Override public void onStart(Service service, View view, Moment moment) {
@@ -66,7 +71,8 @@ public final class Migration implements ControlLoop {
     @Override public void onEvent(StoreEvent event, View view) { }
 
     public boolean isDone() {
-        return nodes.isEmpty() && services.isEmpty() && tasks.isEmpty() && slots.isEmpty();
+        return nodes.isEmpty() && services.isEmpty() && tasks.isEmpty() && slots.isEmpty()
+                && volumes.isEmpty();
     }
 
     @Override public long deadline() {
@@ -91,6 +97,10 @@ public final class Migration implements ControlLoop {
         if (changes.isEmpty() && !nodes.isEmpty()) {
             view.node(nodes.removeFirst()).filter(Migration::hasOnlyCauses)
                     .ifPresent(node -> changes.add(new Change.Update(converted(node))));
+        }
+        if (changes.isEmpty() && !volumes.isEmpty()) {
+            view.volumeTable().find(volumes.removeFirst()).filter(StaleCopies::lacksNote).ifPresent(
+                    copy -> changes.add(new Change.Update(StaleCopies.converted(copy, view))));
         }
         return changes.isEmpty() ? List.of() : List.of(Transaction.of(changes));
     }

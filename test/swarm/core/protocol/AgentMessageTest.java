@@ -34,7 +34,6 @@ import swarm.core.model.TaskState;
 import swarm.core.model.TaskStatus;
 import swarm.core.model.TlsInfo;
 import swarm.core.model.Volume;
-import swarm.core.model.WantedTask;
 import swarm.json.JsonException;
 import swarm.json.Since;
 
@@ -54,8 +53,7 @@ class AgentMessageTest {
         TaskStatus failed = TaskStatus.of(AT, TaskState.FAILED, "task: non-zero exit (7)")
                 .withRun(3);
         List<AgentMessage.ToManager> all = List.of(
-                new AgentMessage.Register(description, "0.14.0",
-                        Optional.of(List.of(new WantedTask("db/1", new TaskId("t1"), true)))),
+                new AgentMessage.Register(description, "0.15.0"),
                 TestMessages.heartbeat("s"),
                 new AgentMessage.UpdateDescription("s", description),
                 new AgentMessage.UpdateTaskStatus("s", 9, List.of(
