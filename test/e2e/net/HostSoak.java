@@ -68,6 +68,34 @@ class HostSoak extends RoutedHosts {
         assertFalse(net.sh(1, "ip -d rule").contains("proto unspec"), "networkd deletes those");
     }
 
+    @Order(2)
+    @Test void machineOfAVpnInTheSubnetOfANetworkGetsTheRouteOfItsTable() throws IOException {
+        String machine = lab.resolve(1, "web", "tasks.web").replaceFirst("\\d+$", "250");
+        net.sh(1, "ip route add " + machine + " via " + net.address(0) + " table 52");
+        try {
+            Lab.await("a reply would take that route", () -> net.sh(1, "ip route get " + machine
+                    + " mark 0x53000100").contains("via " + net.address(0) + " "));
+        } finally {
+            net.sh(1, "ip route flush table 52");
+        }
+        Lab.await("our copy is gone", () -> !net.sh(1, "ip route show table all")
+                .contains(machine + " via"));
+    }
+
+    @Order(2)
+    @Test void routeOfAVpnThatIncludesANetworkHidesNoTask() throws IOException {
+        String before = net.sh(1, "ip rule");
+        String task = lab.resolve(1, "web", "tasks.web");
+        net.sh(1, "ip route add blackhole 10.0.0.0/16 table 52; ip rule add pref 5270 lookup 52");
+        try {
+            assertNotEquals("", TrafficLab.seenAs(net.on(1), task + ":80"), "its own container");
+            assertNotEquals("", TrafficLab.seenAs(lab.client, net.address(1) + ":8080"));
+        } finally {
+            net.sh(1, "ip rule del pref 5270; ip route flush table 52");
+        }
+        assertEquals(before, net.sh(1, "ip rule"));
+    }
+
     @Order(3)
     @Test void rulesOfNftHideNothing() throws IOException {
         String before = net.sh(1, OUR_JUMPS);

@@ -51,6 +51,6 @@ abstract class RoutedHosts {
     @Test void leaveRemovesEverything() throws IOException {
         cluster.node(1).swarm("leave").ok();
         assertEquals("", net.sh(1, "(nft list ruleset; ip link; ip rule; ip route show table all) "
-                + "| grep -E 'SWARM|swarm|nop|fwmark|table 139'; :"));
+                + "| grep -E 'SWARM|swarm|nop|fwmark|table 139|from all to'; :"));
     }
 }

@@ -4,6 +4,7 @@ import static java.util.function.Predicate.not;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,10 @@ final class NftCopies {
     private Optional<Problem> problem = Optional.empty();
 
     /// Returns the operator's tables that have an input chain that may drop, or that sets a mark
-    /// for such a chain, oldest first. The arguments are the chains that iptables has listed.
+    /// for such a chain. The arguments are the chains that iptables has listed.
+    ///
+    /// Of two chains with one priority the kernel runs the older one last, but it lists only the
+    /// tables by age. So those that test a mark come first here, and no ban by a mark is lost.
     List<NftTable> read(HostChains ipv4, HostChains ipv6) throws IOException {
         Subprocess.Result listed = Subprocess.find("nft").isEmpty() ? Subprocess.Result.NOTHING
                 : Command.run("", "nft", "list", "chains");
@@ -56,7 +60,8 @@ final class NftCopies {
             tables.add(NftTable.parse(name, text, inputs.get(name)));
         }
         return tables.stream().filter(its -> its.mayDrop()
-                || tables.stream().anyMatch(other -> other.needs(its))).toList();
+                || tables.stream().anyMatch(other -> other.needs(its)))
+                .sorted(Comparator.comparing(its -> !its.testsMark())).toList();
     }
 
     private static boolean isListed(String chain, HostChains listed) {

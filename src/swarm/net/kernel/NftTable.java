@@ -29,7 +29,7 @@ record NftTable(String name, String objects) {
     private static final Pattern WORD = Pattern.compile("[\\w./-]+");
     /// The statements that a copy changes. Quoted text is the group.
     private static final Pattern REPLACED = Pattern.compile("(\"[^\"\n]*\")|(?<=[\t ])"
-            + "(?:meta mark set 0x\\w+|reject(?: with \\w+ (?:type )?\\S+)?)(?=\\s)");
+            + "(?:(?:meta|ct) mark set|reject(?: with \\w+ (?:type )?\\S+)?)(?=\\s)");
     /// A set whose members may expire. The groups are its head and its members.
     private static final Pattern EXPIRING =
             Pattern.compile("(?ms)^(\t\t(?:flags \\S*)?timeout\\b[^{}]*\\{)(.*)");
@@ -42,19 +42,29 @@ record NftTable(String name, String objects) {
     private static final Pattern INPUT = Pattern.compile(HOOK + "priority (-?\\d+);(.*)");
     /// How `nft` lists a match of iptables that it cannot translate.
     private static final String UNTRANSLATED = "(?m)^[^\"\n]*(#|\\bxt \\w+ )";
-    /// That of the last input chain: after the marks of `mangle`, and before [#CLEAR].
+    /// That of the last input chain: after the marks of `mangle`, and before [#RESTORE].
     private static final int PRIORITY = -102;
     /// The chains that a copy has in addition.
     private static final String GATE = PortRules.OWNER + "-GATE";
     private static final String PORTS = PortRules.OWNER + "-PORTS";
-    /// The `meta priority` of a packet whose mark a copy has overwritten, until [#CLEAR]. A mark
-    /// that is computed may hold one from before the copies, which the routing needs.
+    /// The `meta priority` of a packet whose marks a copy may have changed, until [#RESTORE].
     private static final String MARKED = "5300:1";
-    /// An input chain runs after the routing, so the copies' marks go before it, and ours returns.
-    private static final String CLEAR = "chain " + PortRules.OWNER + "-CLEAR {\n"
-            + "type filter hook prerouting priority " + (PRIORITY + 1) + ";\n"
-            + "meta priority " + MARKED + " meta priority set none meta mark set 0\n"
-            + "ct mark " + SharedSubnets.MARK + " meta mark set ct mark\n}\n";
+    /// An input chain runs after the routing, so its marks are only for the copies. The marks of a
+    /// packet and of its connection are saved before all copies, and restored after them.
+    private static final String RESTORE = """
+            map OURS-META { typeof ct id : meta mark; size 65535; flags dynamic,timeout; }
+            map OURS-CT { typeof ct id : ct mark; size 65535; flags dynamic,timeout; }
+            chain OURS-SAVE { type filter hook prerouting priority FIRST; jump OURS-GATE
+              meta mark != 0 add @OURS-META { ct id timeout 1s : meta mark }
+              ct mark != 0 add @OURS-CT { ct id timeout 1s : ct mark }
+            }
+            chain OURS-RESTORE { type filter hook prerouting priority LAST; jump OURS-GATE
+              meta priority != MARKED accept; meta priority set none
+              meta mark set 0 meta mark set ct id map @OURS-META
+              ct mark set 0 ct mark set ct id map @OURS-CT
+            }
+            """.replace("OURS", PortRules.OWNER).replace("MARKED", MARKED)
+            .replace("LAST", "" + (PRIORITY + 1));
 
     /// Reads the output of `nft --stateless --numeric-priority list table`, for these input chains.
     static NftTable parse(String name, String listed, List<String> chains) {
@@ -88,9 +98,13 @@ record NftTable(String name, String objects) {
         return has("\\b(drop|reject|queue|xt)\\b|#");
     }
 
+    boolean testsMark() {
+        return mayDrop() && has("\\bmark (?!set )");
+    }
+
     /// Returns whether these rules may decide with a mark that `other` sets.
     boolean needs(NftTable other) {
-        return mayDrop() && has("\\bmark (?!set )") && other.has("\\bmark set ");
+        return testsMark() && other.has("\\bmark set ");
     }
 
     /// Returns the notice for a table that closes all ports but some. Only the kernel knows which.
@@ -120,7 +134,7 @@ record NftTable(String name, String objects) {
     }
 
     /// Returns a table that applies these rules to other machines' new connections to some ports.
-    /// Its chains keep their place among those of `all` tables, of which the oldest is first.
+    /// Its chains keep their place among those of `all` tables, of which the first runs last.
     NftTable copy(List<RouteTables.Port> ports, PortRules.Host host, List<NftTable> all) {
         List<String> gate = new ArrayList<>(List.of("chain " + GATE + " {",
                 "ct state != new accept", "fib daddr type != local accept",
@@ -131,7 +145,8 @@ record NftTable(String name, String objects) {
         ports.stream().filter(port -> port.subnet().isEmpty() || !name.startsWith("ip6 "))
                 .forEach(port -> gate.add(port.subnet().map(its -> "ip daddr " + its + " ")
                         .orElse("") + port.protocol() + " dport " + port.number() + " return"));
-        gate.add("accept\n}\n" + (has("\\bmeta mark set ") ? CLEAR : ""));
+        gate.add("accept\n}\n" + (!has("\\bmark set ") ? ""
+                : RESTORE.replace("FIRST", "" + (PRIORITY - priorities(all).count()))));
         String rules = REPLACED.matcher(objects)
                 .replaceAll(found -> found.group(1) == null ? replaced(found.group()) : "$1");
         return new NftTable(name, String.join("\n", gate) + INPUT.matcher(rules).replaceAll(
@@ -152,7 +167,7 @@ record NftTable(String name, String objects) {
         return name.startsWith("inet ") ? test + "drop" : "drop";
     }
 
-    /// Of two chains with one priority, the kernel runs the older one last.
+    /// Of two chains with one priority, that of the earlier table in `all` runs last.
     private long chainsAfter(MatchResult chain, List<NftTable> all) {
         long priority = Long.parseLong(chain.group(1));
         return priorities(all).filter(other -> other > priority).count()

@@ -43,24 +43,30 @@ record SharedSubnets(TreeMap<String, String> routes, List<String> outdated, bool
     static SharedSubnets parse(String shown, List<NetworkTable> networks) {
         TreeMap<String, String> main = new TreeMap<>();
         TreeMap<String, String> copied = new TreeMap<>();
+        TreeMap<String, String> others = new TreeMap<>();
         for (String line : shown.lines().toList()) {
             Matcher route = ROUTE.matcher(line);
             if (route.lookingAt() && line.contains(" table " + MARK + " ")) {
                 copied.put(route.group(1), route.group(2));
-            } else if (route.lookingAt() && !line.contains(" table ")
-                    && !route.group(3).startsWith("br-vx") && networks.stream()
-                            .anyMatch(table -> overlaps(route.group(1), table.network()))) {
-                main.putIfAbsent(route.group(1), route.group(2));
+            } else if (route.lookingAt() && !route.group(3).startsWith("br-vx") && networks.stream()
+                    .anyMatch(table -> overlaps(route.group(1), table.network()))) {
+                (line.contains(" table ") ? others : main)
+                        .putIfAbsent(route.group(1), route.group(2));
             }
         }
+        // Another table, such as a VPN's, names machines too. Its default route is only for some.
+        others.remove("default");
+        others.forEach(main::putIfAbsent);
         return new SharedSubnets(main,
                 copied.keySet().stream().filter(to -> !main.containsKey(to)).toList(),
                 main.equals(copied));
     }
 
+    /// `ip` prints the route to one machine without a prefix length.
     private static boolean overlaps(String destination, Network network) {
+        String prefix = destination.contains("/") ? destination : destination + "/32";
         return destination.equals("default")
-                || Subnet.parse(destination).filter(network.subnet()::overlaps).isPresent();
+                || Subnet.parse(prefix).filter(network.subnet()::overlaps).isPresent();
     }
 
     /// Writes the routing table. A strict check of source addresses has to use it too. Returns

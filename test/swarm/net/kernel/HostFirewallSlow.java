@@ -228,6 +228,7 @@ class HostFirewallSlow {
     @Test void markOfAnInputChainChoosesNoRoute() throws IOException {
         String rules = input("""
                 ip saddr 10.77.1.2 mark set 8 comment "meta mark set 8"
+                ip saddr 10.77.1.3 mark set ip saddr map { 10.77.1.3 : 8 }
                 ip saddr 10.77.1.4 mark set mark | 16; mark 16 drop""")
                 + "ip rule add fwmark 8 blackhole; ";
         assertEquals(List.of("80,5432 80,5432 -", "80,5432 80,5432 -"),
@@ -242,6 +243,17 @@ class HostFirewallSlow {
                 iptables -A FORWARD -m mark --mark 8 -j DROP""", CHECK, "ask"));
     }
 
+    @Test void banByAnEarlierMarkOutlastsTheMarksOfAnInputChain() throws IOException {
+        for (String test : List.of("tcp dport 9 drop", "mark 5 drop")) {
+            assertEquals(List.of("- - 80,5432"), run(input("mark set 1; ct mark set 2; " + test)
+                    + """
+                    iptables -t mangle -A PREROUTING -s 10.77.1.2 -j MARK --set-mark 8
+                    iptables -t mangle -A PREROUTING -s 10.77.1.3 -j CONNMARK --set-mark 9
+                    iptables -A FORWARD -m mark --mark 8 -j DROP
+                    iptables -A FORWARD -m connmark --mark 9 -j DROP""", CHECK, "ask"));
+        }
+    }
+
     @Test void clientOfASharedSubnetKeepsItsMark() throws IOException {
         String rules = input("tcp dport 80 mark set 8; mark set mark | 16; tcp dport 9 drop");
         assertEquals(List.of("80,5432 - -"), run(rules + """
@@ -251,7 +263,7 @@ class HostFirewallSlow {
                 iptables -A FORWARD -m mark ! --mark $mark -j DROP""", CHECK, "ask"));
     }
 
-    @Test void tablesOfOnePriorityKeepTheOrderOfTheirLoading() throws IOException {
+    @Test void tablesOfOnePriorityLoseNoBan() throws IOException {
         String marks = """
                 nft -f - <<END
                 table inet bans {
@@ -262,8 +274,9 @@ class HostFirewallSlow {
         String wall = input("mark 8 drop");
         assertEquals(List.of("80,5432 80,5432 -", "80,5432 80,5432 -"),
                 run(wall + marks + "direct", CHECK, "ask"));
-        String all = "80,5432 80,5432 80,5432";
-        assertEquals(List.of(all, all), run(marks + wall + "direct", CHECK, "ask"));
+        String olderTable = "nft add table inet bans; ";
+        assertEquals(List.of("80,5432 80,5432 -", "80,5432 80,5432 -"),
+                run(olderTable + wall + marks + "direct", CHECK, "ask"));
     }
 
     @Test void jumpThatCannotBeCopiedAdmitsOnlyWhomItsChainAdmits() throws IOException {
