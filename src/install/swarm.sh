@@ -18,7 +18,7 @@ flags='-XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings
 # Only the slow compiler uses the processor's AES, which is thirty times as fast. Left to itself, it
 # takes the cipher after hundreds of megabytes. A later JDK may refuse to start with this option.
 early=-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider
-cipher="-XX:CompileCommand=quiet $early.GHASH::update,0.02 $early.CounterMode::crypt,0.02"
+cipher="-XX:CompileCommand=quiet $early.GHASH::update,0.005 $early.CounterMode::crypt,0.005"
 [ "$feature" = 25 ] || cipher=
 cache=$lib/swarm.aot start=-cp main=swarm.Main
 for word; do

@@ -17,10 +17,15 @@ record CommandRow(Group group, String name, String before, String ours, String d
     /// The operations that are timed at the stub too.
     private static final List<String> STUBBED = List.of("node ls", "service ls", "service ps",
             "service inspect", "logs, 100 lines", "stack deploy, unchanged");
+    /// The operations that are too long to be repeated, or would fill the swarm.
+    private static final List<String> ONLY_COLD = List.of("logs, 200,000 lines", "cp, 100 MB",
+            "network create", "stack deploy, 40 idle services");
+    private static final int REPETITIONS = 30;
 
     /// Where a command is given, and with which client. Docker's swarm has only Docker's client.
     enum Group {
         FOLLOWER("Docker's client at a follower"),
+        WARM("the same, warm"),
         LEADER("Docker's client at the leader"),
         OWN_CLIENT("our client at a follower"),
         FLOOR("the floor: Docker's client at a stub of our follower, and at Docker's follower");
@@ -43,6 +48,8 @@ record CommandRow(Group group, String name, String before, String ours, String d
         shortOnes().stream().filter(row -> STUBBED.contains(row.name)).forEach(row -> rows.add(
                 new CommandRow(Group.FLOOR, row.name, row.ours, row.ours, row.docker, row.runs)));
         rows.addAll(ownOnes());
+        shortOnes().stream().filter(row -> !ONLY_COLD.contains(row.name))
+                .forEach(row -> rows.add(row.warm()));
         rows.addAll(longOnes());
         return rows;
     }
@@ -105,6 +112,13 @@ record CommandRow(Group group, String name, String before, String ours, String d
 
     private static CommandRow once(String name, String script) {
         return new CommandRow(Group.FOLLOWER, name, ":", script, script, 1);
+    }
+
+    /// Returns the row of the same operation, after it has been repeated.
+    CommandRow warm() {
+        String repeated = "%s; for k in $(seq -f warm%%g %d); do %s; done"
+                .formatted(before, REPETITIONS, ours);
+        return new CommandRow(Group.WARM, name, repeated, ours, docker, runs);
     }
 
     private CommandRow after(String script) {

@@ -49,15 +49,14 @@ final class CommandSwarm implements AutoCloseable {
         }
     }
 
-    /// Forms a swarm of this many hosts. Returns the ms until all are ready.
-    long form(int hosts) throws IOException {
+    /// Forms a swarm of this many managers, and waits until all are ready.
+    void form(int hosts) throws IOException {
         String leader = engines.net().address(first);
         StringBuilder script = new StringBuilder("docker swarm init --advertise-addr " + leader);
         for (int host = 1; host < hosts; host++) {
-            script.append("\njoin %s %s %s".formatted(api(host),
-                    host < MANAGERS ? "manager" : "worker", leader));
+            script.append("\njoin %s manager %s".formatted(api(host), leader));
         }
-        return run(CommandRow.Group.LEADER, script + "\nready " + hosts).ms();
+        run(CommandRow.Group.LEADER, script + "\nready " + hosts);
     }
 
     /// Creates the services and the stub that the rows use.

@@ -15,18 +15,16 @@ import run.Argument;
 
 /// The everyday commands ([CommandRow]) on our swarm and on Docker's, which run side by side and
 /// take turns at each command. Each of the `N` rounds has new hosts and daemons, and no command is
-/// given before it is timed: a user meets a daemon whose code is mostly cold.
+/// given before it is timed: a user meets a daemon whose code is mostly cold. The short commands
+/// are timed again when they have been repeated; a gap that remains then is real work.
 ///
 /// `ONLY` is a pattern that selects rows by their names.
 final class CommandsBench {
-    private static final String FORMING = "forming five hosts";
-    private static final int FORMED = 5;
     /// The time in which the daemons finish what their start and the first services have caused.
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
     private final Installation installed;
     private final Map<CommandRow, Times> found = new LinkedHashMap<>();
-    private final Times forming = new Times();
 
     /// The times of one row, in ms.
     private record Times(Samples ours, Samples docker) {
@@ -38,9 +36,9 @@ final class CommandsBench {
             return ours.median() / docker.median();
         }
 
-        String line(String name) {
-            return String.format(Locale.ROOT, "  %-34s %8.0f %8.0f %8.2f%n", name, ours.median(),
-                    docker.median(), ratio());
+        String columns() {
+            return String.format(Locale.ROOT, " %8.0f %8.0f %8.2f", ours.median(), docker.median(),
+                    ratio());
         }
     }
 
@@ -53,35 +51,21 @@ final class CommandsBench {
         Argument only = new Argument("ONLY", System.getenv().getOrDefault("ONLY", ""));
         List<CommandRow> rows =
                 CommandRow.all().stream().filter(row -> selects(only, row.name())).toList();
-        boolean forms = selects(only, FORMING);
-        if (rows.isEmpty() && !forms) {
-            only.refuse("a part of a row's name, such as logs or forming");
+        if (rows.isEmpty()) {
+            only.refuse("a part of a row's name, such as logs");
         }
         try (Installation installed = Installation.make()) {
             CommandsBench bench = new CommandsBench(installed);
-            for (int round = 0; round < rounds && !rows.isEmpty(); round++) {
+            for (int round = 0; round < rounds; round++) {
                 bench.timeOnNewHosts(rows);
             }
-            for (int round = 0; round < rounds && forms; round++) {
-                bench.forming.ours.add(timeToForm(Optional.of(installed)));
-                bench.forming.docker.add(timeToForm(Optional.empty()));
-            }
-            return "medians in ms of " + rounds + " rounds: ours, Docker, ratio\n" + bench.table()
-                    + (forms ? "daemons that already run\n" + bench.forming.line(FORMING) : "");
+            return "medians in ms of " + rounds + " rounds: ours, Docker, ratio; then warm\n"
+                    + bench.table();
         }
     }
 
     private static boolean selects(Argument only, String name) {
         return Pattern.compile(only.word()).matcher(name).find();
-    }
-
-    private static long timeToForm(Optional<Installation> ours) throws IOException {
-        try (DockerSwarm engines = DockerSwarm.unformed(FORMED - 1, DockerSwarm.USUAL_ENGINE);
-                CommandSwarm swarm = new CommandSwarm(engines, 0, ours)) {
-            swarm.start(FORMED);
-            Lab.pause(SETTLING);
-            return swarm.form(FORMED);
-        }
     }
 
     private void timeOnNewHosts(List<CommandRow> rows) throws IOException {
@@ -114,12 +98,19 @@ final class CommandsBench {
             rows.removeIf(row -> row.group() != group);
             if (!rows.isEmpty()) {
                 text.append(group.title).append('\n');
-                rows.forEach(row -> text.append(found.get(row).line(row.name())));
+                rows.stream().filter(_ -> group != CommandRow.Group.WARM)
+                        .forEach(row -> text.append(line(row)));
                 text.append(mean(rows));
             }
         }
-        return found.isEmpty() ? "" : text + "all but the floor\n" + mean(found.keySet().stream()
-                .filter(row -> row.group() != CommandRow.Group.FLOOR).toList());
+        return text.toString();
+    }
+
+    private String line(CommandRow row) {
+        Optional<Times> warm = Optional.ofNullable(found.get(row.warm()))
+                .filter(_ -> row.group() == CommandRow.Group.FOLLOWER);
+        return "  %-34s%s%s%n".formatted(row.name(), found.get(row).columns(),
+                warm.map(Times::columns).orElse(""));
     }
 
     private String mean(List<CommandRow> rows) {

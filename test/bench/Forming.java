@@ -1,5 +1,8 @@
 package bench;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import e2e.CommandResult;
 import e2e.DockerSwarm;
 import e2e.Lab;
 import e2e.upgrade.ReleasedJar;
@@ -13,20 +16,22 @@ import java.util.Map;
 import run.Argument;
 import run.ProcessorTime;
 
-/// Forms a swarm of three managers and two workers as a user does: `init`, `join-token`, four times
-/// `join`, and `node ls` until all are ready. Only the engines run before. The plain jar, an
-/// installation, both of the last release, and Docker take turns, each on new hosts.
+/// Forms a swarm of two managers and a worker as a user does: `init`, twice `join-token` and
+/// `join`, and `node ls`. Only the engines run before. The plain jar, an installation, both of the
+/// last release, and Docker take turns, each on new hosts.
 ///
 /// The processor time is that of all commands, daemons and engines. `N` is the number of rounds.
 final class Forming implements AutoCloseable {
-    private static final int HOSTS = 5;
-    private static final int MANAGERS = 3;
-    /// The processor time includes this time after the last command, when daemons still work.
-    private static final Duration AFTERWARDS = Duration.ofSeconds(3);
+    private static final List<String> ROLES = List.of("manager", "worker");
+    private static final int HOSTS = 1 + ROLES.size();
+    /// The hosts share processors, so the next command waits while a new daemon still works.
+    private static final Duration AFTERWARDS = Duration.ofSeconds(2);
 
     private final String program;
     private final DockerSwarm engines;
     private final List<Lab> hosts = new ArrayList<>();
+    /// The time of the commands so far, in ms.
+    private long allMs;
 
     private Forming(String program) throws IOException {
         this.program = program;
@@ -53,7 +58,7 @@ final class Forming implements AutoCloseable {
                 }
             }
         }
-        return "ms to form five nodes, " + rounds + " rounds in turn\n" + figures.table();
+        return "ms to form three nodes, " + rounds + " rounds in turn\n" + figures.table();
     }
 
     private void measure(String side, Figures figures) throws IOException {
@@ -61,34 +66,30 @@ final class Forming implements AutoCloseable {
             hosts.add(Lab.ofContainers(engines.host(host)));
         }
         long usedMs = processorMs();
-        long begun = System.nanoTime();
-        form(side, figures);
-        figures.took(side + ": time", begun);
-        Lab.pause(AFTERWARDS);
-        figures.add(side + ": processor time", processorMs() - usedMs);
-    }
-
-    private void form(String side, Figures figures) throws IOException {
         String first = engines.net().address(0);
-        long begun = System.nanoTime();
-        command(0, "swarm init --advertise-addr " + first);
-        figures.took(side + ": init", begun);
-        String manager = command(0, "swarm join-token -q manager");
-        String worker = command(0, "swarm join-token -q worker");
-        for (int host = 1; host < HOSTS; host++) {
-            boolean isManager = host < MANAGERS;
-            begun = System.nanoTime();
-            command(host, "swarm join --token " + (isManager ? manager : worker) + " " + first);
-            figures.took(side + ": join of a " + (isManager ? "manager" : "worker"), begun);
+        time(figures, "init: " + side, 0, "swarm init --advertise-addr " + first);
+        Lab.pause(AFTERWARDS);
+        for (String role : ROLES) {
+            String token = time(figures, "join-token: " + side, 0, "swarm join-token -q " + role);
+            time(figures, "join of a " + role + ": " + side, 1 + ROLES.indexOf(role),
+                    "swarm join --token " + token + " " + first);
+            Lab.pause(AFTERWARDS);
         }
-        StackHosts.await("all nodes are ready", () -> command(0, "node ls").lines()
-                .filter(line -> line.contains(" Ready ")).count() == HOSTS);
+        String nodes = time(figures, "node ls: " + side, 0, "node ls");
+        assertEquals(HOSTS, nodes.lines().filter(line -> line.contains(" Ready ")).count(), nodes);
+        figures.add("all commands: " + side, allMs);
+        figures.add("processor time: " + side, processorMs() - usedMs);
     }
 
-    private String command(int host, String arguments) throws IOException {
+    /// Adds the time of a command to a row, and returns its output.
+    private String time(Figures figures, String row, int host, String arguments)
+            throws IOException {
         List<String> words = new ArrayList<>(engines.net().on(host));
         words.addAll(List.of((program + " " + arguments).split(" ")));
-        return hosts.get(host).with(words.toArray(String[]::new)).ok().text();
+        CommandResult result = hosts.get(host).with(words.toArray(String[]::new)).ok();
+        figures.add(row, result.ms());
+        allMs += result.ms();
+        return result.text();
     }
 
     /// Returns the processor time of all processes but the benchmark's own.
