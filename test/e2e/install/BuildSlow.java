@@ -52,6 +52,20 @@ class BuildSlow {
     }
 
     @Test
+    void pagesOfAnEarlierReleaseAreRemovedAndThoseOfOthersStay() throws IOException {
+        Path pages = Files.createDirectories(scratch.resolve("usr/share/man/man7"));
+        Path foreign = Files.writeString(pages.resolve("swarm-tools.7"), ".TH SWARM-TOOLS 7\n");
+        for (String target : List.of("install", "uninstall")) {
+            Path old = Files.writeString(pages.resolve("swarm-old.7"),
+                    "'\\\" t\n.TH SWARM-OLD 7 \"\" swarm \"Swarm manual\"\n");
+            make(target, "DESTDIR=" + scratch, "PREFIX=/usr");
+            assertFalse(Files.exists(old), target);
+            assertTrue(Files.exists(foreign), target);
+            assertEquals(target.equals("install"), Files.exists(pages.resolve("swarm-net.7")));
+        }
+    }
+
+    @Test
     void jarHasTheSizeThatTheReadmeStates() throws IOException {
         long megabytes = Math.round(Files.size(Path.of(JAR)) / 1e6);
         assertTrue(Files.readString(ROOT.resolve("README.md"))
