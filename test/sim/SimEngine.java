@@ -437,7 +437,8 @@ public final class SimEngine {
         if (refused.contains(request.name().split("\\.")[0])) {
             return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "no bind source");
         }
-        return new EngineAnswer.Created(addContainer(request, false));
+        return new EngineAnswer.Created(addContainer(SimVolumes.withImageVolume(request), false),
+                List.of(), SimVolumes.imageVolumes(request), List.of());
     }
 
     private EngineAnswer start(SimContainer container, long now) {

@@ -10,6 +10,8 @@ import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineCall.ContainerRequest;
+import swarm.core.model.ImageVolume;
+import swarm.core.model.KeptVolumes;
 import swarm.core.model.Mount;
 import swarm.core.model.TaskId;
 import swarm.core.model.Volume;
@@ -17,6 +19,10 @@ import swarm.core.model.Volume;
 /// The named volumes and bound directories of one host, by name or path. They outlast containers,
 /// prunes and boots. A container writes to each one that it has mounted writable, while it runs.
 public final class SimVolumes {
+    /// The image with this name declares [#IMAGE_VOLUME] as a VOLUME, and no other has one.
+    public static final String IMAGE_WITH_VOLUME = "postgres-volume";
+    public static final String IMAGE_VOLUME = "/var/lib/rows";
+
     /// One start of a container.
     public record Writer(String container, TaskId task, long startedAt) { }
 
@@ -69,6 +75,32 @@ public final class SimVolumes {
         unused.remove(name);
         wrote.remove(name);
         onChange.run();
+    }
+
+    /// Returns what becomes of the VOLUME of a container's image.
+    static List<ImageVolume> imageVolumes(ContainerRequest request) {
+        if (!request.spec().image().startsWith(IMAGE_WITH_VOLUME)) {
+            return List.of();
+        }
+        if (request.spec().mounts().stream().anyMatch(its -> its.target().equals(IMAGE_VOLUME))) {
+            return List.of(ImageVolume.MOUNTED);
+        }
+        return List.of(request.kept().isPresent() ? ImageVolume.KEPT : ImageVolume.ANONYMOUS);
+    }
+
+    /// Gives that VOLUME its mount, unless it has one.
+    static ContainerRequest withImageVolume(ContainerRequest request) {
+        if (imageVolumes(request).stream().allMatch(ImageVolume.MOUNTED::equals)) {
+            return request;
+        }
+        String name = request.kept().map(parts -> parts.before() + parts.number() + parts.after())
+                .orElse("anonymous-" + request.name());
+        List<Mount> mounts = new ArrayList<>(request.spec().mounts());
+        mounts.add(KeptVolumes.mount(name, IMAGE_VOLUME));
+        return new ContainerRequest(request.name(), request.spec().withMounts(mounts),
+                request.labels(), request.resources(), request.logDriver(), request.hostPorts(),
+                request.address(), request.network(), request.networks(), request.files(),
+                request.host(), request.kept());
     }
 
     void onCreate(ContainerRequest request) {

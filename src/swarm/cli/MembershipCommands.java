@@ -7,6 +7,7 @@ import static swarm.cli.command.ValueType.SWITCH;
 import static swarm.cli.command.ValueType.UINT;
 
 import java.util.List;
+import java.util.Optional;
 import swarm.cli.command.Args;
 import swarm.cli.command.CommandContext;
 import swarm.cli.command.CommandException;
@@ -180,7 +181,10 @@ final class MembershipCommands {
     /// daemon, for example after a reboot. Otherwise throws the daemon's refusal.
     private static String back(CommandContext context, boolean started, CommandException refused)
             throws CommandException {
-        Json.Obj info = started ? context.get("/info") : Json.obj();
+        if (!started) {
+            throw forOtherMachine(context).orElse(refused);
+        }
+        Json.Obj info = context.get("/info");
         Json.Obj swarm = info.obj("Swarm");
         InstallCommands.warnOfHost(context, info);
         List<Problem> problems = ReportedProblems.ofInfo(info);
@@ -196,6 +200,19 @@ final class MembershipCommands {
                         + " run `" + context.environment.program() + " unlock`";
             default -> throw refused;
         };
+    }
+
+    /// A member must not be told to leave if the command was meant for the machine in DOCKER_HOST.
+    private static Optional<CommandException> forOtherMachine(CommandContext context)
+            throws CommandException {
+        String other = context.environment.env("DOCKER_HOST");
+        boolean meansOther = other.startsWith("tcp://") && !context.args.global.namesHost();
+        if (!meansOther || context.get("/info").obj("Swarm").str("NodeID").isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(CommandException.of("this node is already part of a swarm, and "
+                + "DOCKER_HOST does not choose the node; for the one at " + other + ", run the "
+                + "command on that machine, or name its swarm daemon with -H"));
     }
 
     /// Returns the settings for `init` and `join`. They are checked before a daemon is started.

@@ -74,19 +74,15 @@ class VolumeCopySoak {
     }
 
     /// As a database's image does in a service for dumps, or with a mistyped target.
-    @Test void volumeOfTheImageBesideTheMountRefusesOnlyWhileItHasFiles() throws IOException {
+    @Test void volumeOfTheImageBesideTheMountMovesToo() throws IOException {
         for (int host = 1; host <= 2; host++) {
             cluster.engine(host).docker("create", "--name=base", "busybox:lab", "true").ok();
             cluster.engine(host).docker("commit", "-c", "VOLUME /pg", "base", "pg:lab").ok();
         }
         String files = create("dumps", "", "echo one >a; echo row >/pg/rows", "pg:lab");
-        String running = cluster.engine(1).container("dumps");
-        String refusal = move("", "dumps", 2).err();
-        assertTrue(refusal.contains("its files would stay in volume swarm.image."), refusal);
-        assertEquals(running, cluster.engine(1).container("dumps"));
-        inside(1, "dumps", "rm /pg/rows");
         move("", "dumps", 2).ok();
         assertEquals(files, inside(2, "dumps", LIST));
+        assertEquals("row", inside(2, "dumps", "cat /pg/rows"));
     }
 
     @Test void filesArriveAndTheOldCopyIsRefusedUntilItIsDeleted() throws IOException {
@@ -223,6 +219,64 @@ class VolumeCopySoak {
         Lab.await("the part is deleted", () -> !hasVolume(2, "cut"));
         Lab.await("the slot moves", () -> move("", "cut", 2).status() == 0);
         assertEquals(newer, inside(2, "cut", LIST));
+    }
+
+    @Test void engineOfTheSourceThatDiesDuringTheCopyKeepsNoHolder() throws IOException {
+        create("held", "", "head -c 40000000 /dev/zero >a");
+        cluster.net().sh(0, "tc qdisc add dev eth0 root tbf rate 20mbit burst 64k latency 100ms");
+        try {
+            move("-d ", "held", 2).ok();
+            Lab.await("a part has arrived", () -> swarm("service ps --no-trunc held").out()
+                    .contains(" MB/s"));
+            cluster.engine(1).crash();
+        } finally {
+            cluster.net().sh(0, "tc qdisc del dev eth0 root");
+        }
+        Lab.await("the move is undone", () -> swarm("status").out().contains("move of held.1 was"));
+        awaitRunning(1, "held");
+        Lab.await("no holder stays", () -> cluster.engine(1)
+                .docker("ps", "-aqf", "label=io.swarm.copy").ok().text().isEmpty());
+    }
+
+    @Test void copyThatIsPrunedBeforeItsTaskStartsIsCopiedAgain() throws IOException {
+        String files = moveWithoutStart("pruned");
+        swarm("service scale -d pruned=1").ok();
+        awaitRunning(2, "pruned");
+        assertEquals(files, inside(2, "pruned", LIST));
+    }
+
+    @Test void taskDoesNotStartEmptyIfBothCopiesArePruned() throws IOException {
+        moveWithoutStart("gone");
+        deleteVolume(1, "gone");
+        swarm("service scale -d gone=1").ok();
+        Lab.await("the task is refused", () -> swarm("service ps --no-trunc gone").out()
+                .contains("start empty with `docker volume create gone`"));
+        cluster.engine(2).docker("volume", "create", "gone").ok();
+        awaitRunning(2, "gone");
+    }
+
+    @Test void copyOfAMoveThatIsOverMayBeDeleted() throws IOException {
+        moveWithoutStart("over");
+        swarm("service rm with-over").ok();
+        swarm("service scale -d over=1").ok();
+        awaitRunning(2, "over");
+        assertEquals("", inside(2, "over", "ls /d"));
+    }
+
+    /// Moves a service as a partner without tasks, and deletes its own volume on the target.
+    private static String moveWithoutStart(String name) throws IOException {
+        String common = " --mount dst=/c,src=common-" + name;
+        create("with-" + name, common, "echo one >a");
+        String files = create(name, common + " --restart-delay 1s", "echo two >a");
+        swarm("service scale " + name + "=0").ok();
+        move("", "with-" + name, 2).ok();
+        deleteVolume(2, name);
+        return files;
+    }
+
+    private static void deleteVolume(int host, String name) throws IOException {
+        cluster.engine(host).docker("container", "prune", "-f").ok();
+        cluster.engine(host).docker("volume", "rm", name).ok();
     }
 
     @Test void targetWithoutRoomRefusesBeforeTheTaskStops() throws IOException {

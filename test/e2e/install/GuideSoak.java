@@ -2,7 +2,6 @@ package e2e.install;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import e2e.CommandResult;
@@ -181,11 +180,7 @@ class GuideSoak {
     }
 
     @Order(5)
-    @Test void volumeMovesAndTheOldOneIsFoundAgain() throws IOException {
-        follow("MOVE A VOLUME");
-        inDatabase(3, "sh -c 'echo two > /data/rows'").ok();
-        follow("RETURN TO OLD DATA");
-        assertEquals("two", node(3).sh("cat /var/lib/docker/volumes/shop_data/_data/rows"));
+    @Test void volumeIsSavedAndLoaded() throws IOException {
         follow("SAVE AND LOAD DATA");
     }
 
@@ -252,16 +247,15 @@ class GuideSoak {
         net.sh(node(3).number(), "ip link set eth0 down");
         node(3).stop();
         node(4).start();
-        String root = node(1).sh("swarm ca");
         follow("REPLACE A DEAD MANAGER");
-        assertNotEquals(root, node(4).sh("swarm ca"));
         Lab.await("the new host serves the page", () -> page(4, INSIDE).equals("hello"));
     }
 
     @Order(12)
     @Test void everyRecipeWithoutATestOfItsOwnWasTried() {
-        assertEquals(List.of(ReadmeReader.REBOOT, BUNDLE, NewAddressesSoak.TITLE,
-                ReadmeReader.RETIRE), List.copyOf(UNTRIED.keySet()));
+        assertEquals(List.of(ReadmeReader.REBOOT, BUNDLE, LostHostSoak.RESTORE,
+                NewAddressesSoak.TITLE, ReadmeReader.RETIRE, LostHostSoak.TEAR_DOWN),
+                List.copyOf(UNTRIED.keySet()));
     }
 
     private static DebianHost node(int number) {

@@ -119,7 +119,7 @@ final class Incidents {
                     offered("node demote").then(offered("node rm"))),
             new Incident("lost-home", database("pinned").then(off(4)),
                     status(1, "node_down data_awaited", "tasks_fail", "heartbeat failure Start"),
-                    offered("service move").then(offered("node rm"))),
+                    offered("node rm").then(swarm("service move --no-copy --from node4 node1"))),
             new Incident("data-left", database("local").then(swarm("node update --availability "
                     + "pause node2")).then(swarm("node update --availability pause node3"))
                     .then(drain()).then(Incidents::awaitMove),

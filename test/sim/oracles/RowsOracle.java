@@ -6,12 +6,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import sim.SimHost;
+import sim.SimVolumes;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.Mount;
 
 /// The user's promise about volumes: no program starts on an empty or older copy of its volume,
 /// unless a command or a label has asked for that. A notice is no excuse. And two databases never
-/// write to one directory.
+/// write to one directory. The first replica of a service has the same rows at its image's VOLUME,
+/// whatever volume is there, unless the service names one.
 ///
 /// It sees only the engines' containers and volumes, and knows nothing of slots or homes.
 public final class RowsOracle {
@@ -38,7 +40,9 @@ public final class RowsOracle {
     }
 
     private final List<SimHost> hosts;
-    /// The newest row in each directory, and the last one that was written to each volume.
+    /// For each volume that was found at an image's VOLUME, the replica whose rows belong there.
+    private final TreeMap<String, String> replicas = new TreeMap<>();
+    /// The newest row in each directory, and the last one that each volume or replica has got.
     private final TreeMap<String, Integer> newest = new TreeMap<>();
     private final TreeMap<String, Integer> lastWritten = new TreeMap<>();
     /// The volumes whose rows a command or a label lets programs leave, until the next rest.
@@ -64,12 +68,17 @@ public final class RowsOracle {
                 .filter(other -> other.service().equals(one.service())).count() == 1).toList();
     }
 
-    private static List<Opening> openings(SimHost host) {
+    private List<Opening> openings(SimHost host) {
         List<Opening> openings = new ArrayList<>();
         for (String name : host.engine.running("")) {
             ContainerSpec spec = host.engine.byNameOrId(name).orElseThrow().request.spec();
             for (Mount mount : spec.mounts()) {
                 boolean writes = !mount.readOnly() && spec.image().startsWith(DATABASE);
+                boolean isUnnamed = mount.target().equals(SimVolumes.IMAGE_VOLUME)
+                        && !mount.source().matches("\\w+");
+                if (isUnnamed && name.split("\\.")[1].equals("1")) {
+                    replicas.put(mount.source(), name.split("\\.")[0] + ".1");
+                }
                 openings.add(new Opening(name, host, mount.source(), writes));
             }
         }
@@ -111,8 +120,12 @@ public final class RowsOracle {
     }
 
     boolean hasRows(SimHost host, String volume) {
-        return !lastWritten.containsKey(volume)
-                || lastWritten.get(volume).equals(newest.get(directory(host, volume)));
+        return !lastWritten.containsKey(owner(volume))
+                || lastWritten.get(owner(volume)).equals(newest.get(directory(host, volume)));
+    }
+
+    private String owner(String volume) {
+        return replicas.getOrDefault(volume, volume);
     }
 
     /// Lets each running database write a row.
@@ -123,7 +136,7 @@ public final class RowsOracle {
     /// Writes a row. If the directory lacks the earlier rows, the operator has given them up.
     public void write(SimHost host, String volume) {
         newest.put(directory(host, volume), ++rows);
-        lastWritten.put(volume, rows);
+        lastWritten.put(owner(volume), rows);
     }
 
     /// Returns the newest row in a directory; empty if it has none.
@@ -138,7 +151,7 @@ public final class RowsOracle {
 
     public void onRemoved(SimHost host, String volume) {
         if (hasRows(host, volume)) {
-            lastWritten.remove(volume);
+            lastWritten.remove(owner(volume));
         }
         newest.remove(directory(host, volume));
     }

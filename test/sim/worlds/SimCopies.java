@@ -10,8 +10,8 @@ import sim.oracles.RowsOracle;
 import sim.oracles.Violation;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
-import swarm.core.model.TaskId;
 import swarm.core.model.FetchOrder;
+import swarm.core.model.TaskId;
 import swarm.core.volumes.CopyGrant;
 
 /// The engines' part of a move. A volume takes several calls, each of which needs the leader's
@@ -63,6 +63,7 @@ final class SimCopies {
         }
         return switch (grant.get()) {
             case CopyGrant.Refused(String reason) -> failed(reason);
+            case CopyGrant.NoMove(String reason) -> failed(reason);
             case CopyGrant.NotYet _ -> new EngineAnswer.InProgress("waiting");
             case CopyGrant.Granted from -> receive(host, key, from, item.to());
         };

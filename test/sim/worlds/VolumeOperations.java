@@ -10,18 +10,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import sim.SimHost;
 import sim.SimManager;
+import sim.SimVolumes;
 import sim.oracles.RowsOracle;
 import sim.oracles.Violation;
 import swarm.core.store.View;
 import swarm.json.Json;
 
 /// What the user of a [VolumeWorld] does. Each operation ends with all hosts up and active, and
-/// with the database, the web server and the shards deployed.
+/// with the database, the web server, the shards and the ledger deployed.
 final class VolumeOperations {
     static final String VOLUME = "pg15";
     /// A second volume that the database has in some seeds.
     private static final String WAL = "wal";
     private static final String WEB = "web";
+    /// A database that mounts nothing at its image's VOLUME.
+    private static final String LEDGER = "ledger";
     /// The number of services that write to one volume name for a while.
     private static final int LOGGERS = 6;
     private static final long GIB = 1L << 30;
@@ -33,11 +36,12 @@ final class VolumeOperations {
     enum Kind {
         BACKUP, RENAME, RENAME_WITHOUT_PRUNE, CHANGE_VOLUME, READ_ONLY, CHANGE_MODE, REDEPLOY,
         REMOVE_VOLUMES, REBALANCE, MOVE, MOVE_TWICE, MOVE_BY_HAND, FAILED_MOVE, DRAIN, HOST_AWAY,
-        RESTORE, UPDATE, RENAME_SHARDS, SCALE_SHARDS, STRAY_COPY, COMMON_LOGS, APP_AND_WORKER;
+        RESTORE, UPDATE, RENAME_SHARDS, SCALE_SHARDS, STRAY_COPY, COMMON_LOGS, APP_AND_WORKER,
+        IMAGE_VOLUME;
 
         /// Whether the operator may have to act, before all programs run with their rows.
         boolean needsRemedy(boolean labelled) {
-            boolean leavesHost = this == DRAIN || this == HOST_AWAY;
+            boolean leavesHost = this == DRAIN || this == HOST_AWAY || this == IMAGE_VOLUME;
             return this == MOVE_BY_HAND || (labelled ? leavesHost : this == RENAME_WITHOUT_PRUNE);
         }
     }
@@ -65,6 +69,7 @@ final class VolumeOperations {
     void deploy() {
         deployDatabase();
         create(shards(replicas));
+        create(ledger(1));
     }
 
     /// Deploys both services in any order, and sometimes fills their volume first.
@@ -123,7 +128,42 @@ final class VolumeOperations {
             case STRAY_COPY -> renameBesideStrayCopy();
             case COMMON_LOGS -> shareLogs();
             case APP_AND_WORKER -> runAppAndWorker();
+            case IMAGE_VOLUME -> troubleLedger();
         }
+    }
+
+    private void troubleLedger() {
+        SimHost host = hostOf(LEDGER);
+        if (host == databaseHost()) {
+            hostToLeave();
+        }
+        List<Runnable> troubles = List.of(() -> drain(host), () -> keepAway(host),
+                () -> moveLedger(host), () -> force(LEDGER),
+                () -> changeLedgerForAWhile(ledger(world.any(List.of(0, 3)))),
+                () -> changeLedgerForAWhile(ledger(1)
+                        .with("UpdateConfig", Json.obj().with("Order", "start-first"))),
+                () -> changeLedgerForAWhile(Users.withContainer(ledger(1), "Mounts",
+                        new Json.Arr(List.of(Json.obj().with("Type", "volume")
+                                .with("Source", "mistake" + world.cluster.ms())
+                                .with("Target", SimVolumes.IMAGE_VOLUME))))));
+        world.any(troubles).run();
+        world.settle();
+    }
+
+    private void moveLedger(SimHost from) {
+        SimHost to = world.any(world.cluster.hosts().stream().filter(it -> it != from).toList());
+        List<String> volumes = world.oracle.openings().stream()
+                .filter(each -> each.service().equals(LEDGER)).map(RowsOracle.Opening::volume)
+                .toList();
+        new MoveOperation(world, random, LEDGER, from, to).perform(volumes);
+        world.settle();
+    }
+
+    private void changeLedgerForAWhile(Json.Obj spec) {
+        update(spec);
+        force(LEDGER);
+        world.settle();
+        update(ledger(1));
     }
 
     /// Someone looks for the volume with `docker run` on the wrong host, which creates it there.
@@ -137,7 +177,7 @@ final class VolumeOperations {
         removeVolume(host, VOLUME);
     }
 
-    /// Services with different images share one directory, and the operator is told once.
+    /// Services with different images share one directory, and the operator can see that.
     private void shareLogs() {
         String volume = "logs" + world.cluster.ms();
         List<String> names = IntStream.range(0, LOGGERS).mapToObj(i -> "logger" + i).toList();
@@ -147,7 +187,8 @@ final class VolumeOperations {
         }
         world.settle();
         checkTogether(names);
-        Violation.unless(world.noticesOf(volume) == 1, "not one notice names " + volume);
+        Violation.unless(world.sharesWith(names.getFirst()).equals(names.subList(1, LOGGERS)),
+                "status does not show who shares " + volume);
         names.forEach(this::remove);
     }
 
@@ -179,7 +220,8 @@ final class VolumeOperations {
 
     void checkAllRun() {
         List<String> running = running();
-        Violation.unless(running.contains(db) && Collections.frequency(running, WEB) == readers
+        Violation.unless(running.containsAll(List.of(db, LEDGER))
+                && Collections.frequency(running, WEB) == readers
                 && Collections.frequency(running, shards) == replicas,
                 "a replica is missing: " + running);
     }
@@ -421,6 +463,11 @@ final class VolumeOperations {
         Json.Obj spec = Users.withContainer(Users.spec(shards, Users.replicas(count), "run", "any"),
                 "Image", new Json.Str(RowsOracle.DATABASE + "-shard"));
         return mounting(spec, false, List.of("shard{{.Task.Slot}}"));
+    }
+
+    private static Json.Obj ledger(int count) {
+        return Users.withContainer(Users.spec(LEDGER, Users.replicas(count), "run", "any"), "Image",
+                new Json.Str(SimVolumes.IMAGE_WITH_VOLUME));
     }
 
     private Json.Obj web() {

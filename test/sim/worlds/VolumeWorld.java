@@ -140,8 +140,7 @@ public final class VolumeWorld {
             choose(notice);
             return;
         }
-        boolean sharesOnPurpose = notice.cause.contains(", together with ");
-        Matcher commands = COMMAND.matcher(sharesOnPurpose ? notice.remedy : notice.remedy
+        Matcher commands = COMMAND.matcher(notice.remedy
                 .replaceFirst("If both.*If it replaces", "")
                 .split("To stay|If the data does not")[0]);
         while (commands.find()) {
@@ -166,8 +165,10 @@ public final class VolumeWorld {
                 Json.obj());
     }
 
-    long noticesOf(String volume) {
-        return notices().stream().filter(notice -> notice.cause.contains(volume)).count();
+    List<String> sharesWith(String service) {
+        return operator.read("/tasks?summary=1").asArr().stream().map(Json::asObj)
+                .filter(item -> item.obj("Spec").str("Name").equals(service)).findFirst()
+                .orElseThrow().texts("SharesWith");
     }
 
     void settle() {

@@ -171,6 +171,24 @@ class CallsTest {
     }
 
     @Test
+    void memberIsNotToldToLeaveIfDockerHostNamesAnotherMachine() {
+        world.variables.put("DOCKER_HOST", "tcp://10.0.0.2:2376");
+        Json member = Json.obj().with("message", Messages.ALREADY_IN_A_SWARM);
+        world.respondWith("GET /info", 200,
+                Json.obj().with("Swarm", Json.obj().with("NodeID", "n")));
+        world.respondWith("POST /swarm/init", 503, member);
+        world.respondWith("POST /swarm/join", 503, member);
+        for (String line : List.of("init", "join --token t 10.0.0.1:2377")) {
+            world.err.setLength(0);
+            assertEquals(1, world.run(line.split(" ")));
+            String refusal = world.err.toString();
+            assertTrue(refusal.endsWith(" with -H\n") && !refusal.contains("leave"), refusal);
+        }
+        assertEquals(1, world.run("-H", "unix:///run/swarm.sock", "init"));
+        assertTrue(world.err.toString().contains("leave"), world.err.toString());
+    }
+
+    @Test
     void joinSaysThatAWorkerIsBackInItsSwarmOrWhyNot() {
         world.respondWith("POST /swarm/join", 200, new Json.Str("This node is back."));
         assertEquals(0, run("join", "--token", "t", "10.0.0.9:2377"), world.err.toString());

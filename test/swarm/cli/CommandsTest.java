@@ -83,6 +83,15 @@ class CommandsTest {
                 world.err::toString);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"service create -v data:/data x", "service run -v data:/data x",
+            "service create --volume=data:/data x", "service update -v data:/data x"})
+    void volumeFlagOfDockerRunNamesTheMount(String line) {
+        assertTrue(run(line) > 0);
+        assertTrue(world.err.toString().contains("'--mount src=NAME,dst=PATH'"),
+                world.err::toString);
+    }
+
     @Test
     void wordThatResemblesNothingGetsNoSuggestion() {
         assertEquals(1, run("kubernetes"));
@@ -113,5 +122,24 @@ class CommandsTest {
                 listed.subList(0, 7));
         assertEquals(Cli.topLevel().stream().map(Command::name).sorted().toList(),
                 listed.stream().sorted().toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--help", "service --help", "service move --help", "update --help"})
+    void helpNamesTheManualAndExplainsASlotWhereItHasThatWord(String line) {
+        assertEquals(0, run(line));
+        String help = world.out.toString();
+        assertTrue(help.endsWith("The manual begins at `man swarm`.\n"), help);
+        assertEquals(!line.equals("--help"), help.contains("A slot is one replica"), help);
+    }
+
+    @Test
+    void helpNamesTheValuesOfFlagsAsDockerDoes() {
+        assertEquals(0, run("service create --help"));
+        assertEquals(0, run("service run --help"));
+        for (String shown : List.of("--env list", "--env-file list", "--host list",
+                "--image string")) {
+            assertTrue(world.out.toString().contains(shown + " "), shown);
+        }
     }
 }

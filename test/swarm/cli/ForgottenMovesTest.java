@@ -173,16 +173,19 @@ final class ForgottenMovesTest {
                 .map(MoveNote.EARLIER::outdates).toList();
     }
 
-    @Test void copyThatAnEarlierReleaseHasMarkedGetsANoteAndStopsNoTask() {
+    @ParameterizedTest @ValueSource(booleans = {true, false})
+    void copyThatAnEarlierReleaseHasMarkedGetsANoteAndStopsNoTask(boolean homeIsMarkedToo) {
         VolumeSite site = withDatabase();
         site.createVolume("b", "rows", Map.of());
         site.pass(2);
         Task running = site.leader.view.tasks().getFirst();
         for (Volume old : site.leader.view.volumeTable().all()) {
             site.leader.write(new Change.Update(new Volume(old.node(), old.name(), old.version(),
-                    old.createdAt(), old.driver(), old.node().equals(site.swarm.id("b")), false, 0,
+                    old.createdAt(), old.driver(),
+                    homeIsMarkedToo || old.node().equals(site.swarm.id("b")), false, 0,
                     Optional.empty())));
         }
+        site.leader.elect();
         site.pass(60);
         assertEquals(1, site.notes("b").size());
         assertTrue(site.leader.current(running).serves());

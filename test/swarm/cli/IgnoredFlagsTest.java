@@ -14,16 +14,16 @@ class IgnoredFlagsTest {
     private final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
 
     @ParameterizedTest
-    @CsvSource({"active, --pin-volumes --autolock=false --advertise-addr 10.0.0.1:2377, ''",
+    @CsvSource({"active, --snapshot-interval 7 --autolock=false --advertise-addr 10.0.0.1:2377, ''",
             "active, --advertise-addr eth0 --availability drain --data-path-port 4789, ''",
-            "active, --pin-volumes --autolock, --autolock",
-            "active, --pin-volumes=false --data-path-port 5000, --pin-volumes --data-path-port",
+            "active, --snapshot-interval 7 --autolock, --autolock",
+            "active, --autolock --data-path-port 5000, --autolock --data-path-port",
             "active, --advertise-addr 10.0.0.2, --advertise-addr",
             "active, --availability active, --availability",
             "locked, --autolock --task-history-limit 1, --task-history-limit"})
     void onlyFlagsThatDoNotAgreeAreNamed(String state, String flags, String named) {
         Json.Obj cluster = SpecPatch.put(Json.obj().with("DataPathPort", 4789),
-                "Spec.Orchestration", Json.obj().with("PinVolumes", true));
+                "Spec.Raft", Json.obj().with("SnapshotInterval", 7));
         world.isDown = true;
         world.respondWith("POST /swarm/init", 503, Json.obj());
         world.respondWith("GET /info", 200, Json.obj().with("Swarm", Json.obj().with("NodeID", "n")

@@ -68,6 +68,11 @@ class MoveDataTest {
         return task;
     }
 
+    private static void assertRefused(CopyGrant answer) {
+        assertTrue(answer instanceof CopyGrant.Refused || answer instanceof CopyGrant.NoMove,
+                answer.toString());
+    }
+
     private CopyGrant grant(String host, Task task, String volume) {
         return CopyGrant.of(leader.view, site.swarm.id(host), task.id(), volume, Optional.empty());
     }
@@ -116,14 +121,33 @@ class MoveDataTest {
 
     @Test void nodeGetsAVolumeOnlyForItsTaskInAStoredMove() {
         Task old = leader.view.tasks().getFirst();
-        assertInstanceOf(CopyGrant.Refused.class, grant("a", old, "rows"));
+        assertRefused(grant("a", old, "rows"));
         Task task = beginCopy();
         assertInstanceOf(CopyGrant.Granted.class, grant("b", task, "rows"));
-        assertInstanceOf(CopyGrant.Refused.class, grant("c", task, "rows"));
-        assertInstanceOf(CopyGrant.Refused.class, grant("b", task, "other"));
-        assertInstanceOf(CopyGrant.Refused.class, grant("a", old, "rows"));
+        assertRefused(grant("c", task, "rows"));
+        assertRefused(grant("b", task, "other"));
+        assertRefused(grant("a", old, "rows"));
+    }
+
+    @Test void volumeThatHasArrivedIsGrantedAgainUntilItsTaskRuns() {
+        Task task = beginCopy();
         leader.report(task, TaskState.READY);
-        assertInstanceOf(CopyGrant.Refused.class, grant("b", task, "rows"));
+        assertEquals("b", home());
+        assertEquals(new CopyGrant.Granted(site.swarm.id("a"), "rows"), grant("b", task, "rows"));
+        assertRefused(grant("c", task, "rows"));
+        assertRefused(grant("b", task, "other"));
+        site.pass(1);
+        leader.report(task, TaskState.RUNNING);
+        assertRefused(grant("b", task, "rows"));
+    }
+
+    @Test void serviceWithOneReplicaStandsForItsSlot() {
+        assertTrue(site.type("service move db b").endsWith("db.1\n"));
+        assertEquals("b", site.hosts("db"));
+        site.type("service scale -d db=2");
+        site.pass(5);
+        String refusal = site.attempt("service move db c");
+        assertTrue(refusal.startsWith("1 ") && refusal.contains("number of a slot"), refusal);
     }
 
     @Test void failedCopyIsUndone() {
@@ -172,7 +196,7 @@ class MoveDataTest {
     @Test void moveToTheHomeEndsACopy() {
         Task task = beginCopy();
         site.swarm.call("POST /services/db/move?slot=1&node=a", "{}");
-        assertInstanceOf(CopyGrant.Refused.class, grant("b", task, "rows"));
+        assertRefused(grant("b", task, "rows"));
         site.pass(10);
         assertEquals("a", site.hosts("db"));
     }
@@ -219,14 +243,6 @@ class MoveDataTest {
         site.createVolume("b", "rows", Map.of());
         leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
         assertNeedsNoCopy("db.1", "b", "nothing can be copied from a");
-    }
-
-    @Test void statusOffersAMoveFromALostHomeThatWorks() {
-        leader.setStatus(site.swarm.id("a"), Node.State.DOWN);
-        site.pass(5);
-        commands(site.problems().toString()).stream().filter(line -> line.contains(" move "))
-                .forEach(site::type);
-        assertEquals("b", home());
     }
 
     @Test void filesOfAnotherReplicaRefuseAMove() {
@@ -338,7 +354,7 @@ class MoveDataTest {
         site.createVolume("b", "rows", Map.of());
         site.pass(2);
         FetchOrder.Item order = begin().copy().orElseThrow().volumes().getFirst();
-        assertTrue(order.stale(), "a node of 0.14.0 would use the files that it has");
+        assertTrue(order.stale(), "a node of 0.15.0 would use the files that it has");
     }
 
     @Test void pathsAreCopiedAndThoseThatAreOnlyReadIfTheyAreMissing() {

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -244,6 +246,52 @@ class MoveGroupTest {
                 site.type("service move --from a b"));
     }
 
+    private void failPartnerOnce(UnaryOperator<TaskStatus> cause) {
+        site.create("nginx", FILES + ",ro");
+        AtomicBoolean hasExited = new AtomicBoolean();
+        site.swarm.agents = () -> { };
+        site.swarm.before = request -> {
+            boolean isAwaited = request.matches("GET .*/move") || hasExited.get()
+                    || hosts("app").equals("b");
+            site.pass(isAwaited ? 1 : 0);
+            tasks("nginx").stream().filter(task -> task.serves() && !hasExited.get())
+                    .filter(_ -> hosts("nginx").equals("b")).forEach(task -> {
+                        hasExited.set(true);
+                        report(task, cause.apply(task.status().ended(leader.wallClock(),
+                                TaskState.FAILED, "exit 1")));
+                    });
+        };
+    }
+
+    @Test void emptyingSucceedsAndNamesTheOldCopiesAlthoughAPartnerExitsOnce() {
+        failPartnerOnce(status -> status);
+        String shown = site.type("service move --from a b");
+        assertTrue(shown.contains("WARNING: nginx.1 does not run on b: exit 1."), shown);
+        assertTrue(shown.contains("The old copy stays on a."), shown);
+        assertEquals("b b", hosts("app", "nginx"));
+    }
+
+    @Test void groupThatCannotStartFailsAndIsOfferedNoDeletion() {
+        failPartnerOnce(status -> status.withProblem(Problem.Kind.START_FAILED.of("no port")));
+        String shown = site.attempt("service move app.1 b");
+        assertTrue(shown.startsWith("1 ") && shown.contains("the data has moved"), shown);
+        assertEquals(-1, shown.indexOf("old copy"), shown);
+    }
+
+    @Test void moveDoesNotWaitForTheNextRunOfANightlyJob() {
+        site.create("night", "--restart-delay 24h " + FILES);
+        long began = leader.now;
+        site.swarm.before = _ -> {
+            site.pass(1);
+            tasks("night").stream().filter(Task::serves).forEach(task ->
+                    report(task, task.status().ended(leader.wallClock(), TaskState.COMPLETE, "")));
+            assertTrue(leader.now < began + 600_000, "the move still waits");
+        };
+        site.type("service move app.1 b");
+        assertEquals(List.of(Optional.of(site.swarm.id("b"))),
+                tasks("night").stream().map(Task::nodeId).toList());
+    }
+
     @Test void emptyingNamesTheDataOfRemovedAndGlobalServices() {
         site.createOn("a", "gone", "--mount src=rows,dst=/r");
         site.type("service rm gone");
@@ -267,7 +315,7 @@ class MoveGroupTest {
     }
 
     @ParameterizedTest @ValueSource(strings = {"--from a app.1 b", "b", "--from a --no-copy b",
-            "--from a a", "--from nowhere b"})
+            "--from a -d b", "--from a a", "--from nowhere b"})
     void wrongWordsMoveNothing(String words) {
         assertTrue(site.attempt("service move " + words).startsWith("1 "));
         assertEquals("a", hosts("app"));

@@ -14,8 +14,9 @@ import swarm.core.model.Task;
 /// Where the tasks of ordinary stacks run. Docker's spread fills the hosts in the order a, b, c.
 final class OrdinaryStacksTest {
     /// Each entry has a name, the steps, and the result. That has the hosts of each service in the
-    /// order of their names, or `-` if none runs. Then follows `notice` if `swarm status` shows
-    /// something, or `FAILS` if its check fails. See [#perform] for the steps.
+    /// order of their names, or `-` if none runs. Then follows `FAILS` if the check of
+    /// `swarm status` fails, `notice` if it has advice, or `shared` if it shows services on one
+    /// volume. See [#perform] for the steps.
     private static final String TABLE = """
             a database whose volume was filled before
             fill c rows; new db rows
@@ -64,7 +65,7 @@ final class OrdinaryStacksTest {
 
             the same with another argument, at once
             run db rows = redis run a; run pg rows = redis run a b
-            a a notice
+            a a shared
 
             the same with another image
             new mysql rows; later; new mariadb rows
@@ -80,31 +81,31 @@ final class OrdinaryStacksTest {
 
             a web server that reads its application's files
             on c app files; new web --replicas=3 files:ro; rebalance
-            c ccc
+            c ccc shared
 
             an application with its worker
             new app files; new worker files
-            a a notice
+            a a shared
 
             the same from one image
             run app files = shop; run worker files = shop celery worker
-            a a notice
+            a a shared
 
             a worker and its scheduler, whose options come first
             run worker files = shop celery -A shop worker; run beat files = shop celery -A shop beat
-            a a notice
+            a a shared
 
             a worker from that image that is added later
             run app files = shop; later; run worker files = shop celery worker
-            a a notice
+            a a shared
 
             the same on their only host
             run app @c files = shop; later; run worker @c files = shop celery worker
-            c c
+            c c shared
 
             a worker that differs only in a variable
             run app -e=ROLE=web files = shop; run worker -e=ROLE=queue files = shop
-            a a notice
+            a a shared
 
             a worker whose second replica would not see the files
             new app files; new worker --replicas=2 files
@@ -116,7 +117,7 @@ final class OrdinaryStacksTest {
 
             a worker that the user has let join on their only host, with more replicas
             new app1 @c files; later; new app2 @c files; move app2.1 c; scale -d app2=3
-            c ccc
+            c ccc shared
 
             an application and its worker that may leave their data, during a drain
             new app -l=swarm.data=local files; new worker -l=swarm.data=local files; drain a
@@ -140,7 +141,7 @@ final class OrdinaryStacksTest {
 
             members whose scripts differ in more than a number
             run db-a data = pg sh -c primary; run db-b data = pg sh -c standby
-            a a notice
+            a a shared
 
             members that are each bound to their host
             new one @a data; new two @b data; new three @c data
@@ -181,7 +182,7 @@ final class OrdinaryStacksTest {
             six services with common logs, and their collector
             new all --mode=global logs:ro; new s logs; new t logs; new u logs; new v logs; \
             new w logs; new x logs
-            bca a a a a a a notice
+            bca a a a a a a shared
 
             two services on a directory that all hosts have mounted
             bind a files; bind b files; on a app files; new cron @b files
@@ -193,7 +194,7 @@ final class OrdinaryStacksTest {
 
             a database whose volume was filled before a collector came
             fill c rows; new all --mode=global rows:ro; new db rows
-            bca c
+            bca c shared
 
             a reader that may not run on the host of its volume
             on c app files; new web @a files:ro
@@ -227,7 +228,7 @@ final class OrdinaryStacksTest {
             two renamed dumps of volumes on different hosts, with one path
             on c db rows; on b kv keys; new d1 rows:ro /out; new k1 keys:ro /out; rm d1 k1; \
             new dump rows:ro /out; new save keys:ro /out
-            c c b b
+            c c b b shared
 
             a path that another slot has left
             on c first /out; on c second own; move first.1 b; \
@@ -249,7 +250,7 @@ final class OrdinaryStacksTest {
 
             a backup that writes to a host path, after a drain
             on c db rows; new dump rows:ro /out; drain c; activate c
-            c c
+            c c shared
 
             an external volume of a storage plugin, during a drain
             plugin rows; new db rows; drain a
@@ -277,7 +278,10 @@ final class OrdinaryStacksTest {
         if (!site.attempt("status --check").startsWith("0 ")) {
             return hosts + " FAILS";
         }
-        return site.problems().isEmpty() ? hosts : hosts + " notice";
+        if (!site.problems().isEmpty()) {
+            return hosts + " notice";
+        }
+        return site.type("status").contains("shares a volume") ? hosts + " shared" : hosts;
     }
 
     /// `new` creates a service, and `on` does so while only one host takes tasks. `run` names its

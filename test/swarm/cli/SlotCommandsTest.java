@@ -40,7 +40,7 @@ class SlotCommandsTest {
     }
 
     @Test void moveWaitsUntilTheSlotRunsOnItsNewHome() {
-        assertTrue(run("service move db b").startsWith("1 cannot move \"db\""));
+        assertTrue(run("service move db.x b").startsWith("1 cannot move \"db.x\""));
         assertEquals("0 db.1\n", run("service move --no-copy db.1 b"));
         assertTrue(swarm.leader.view.tasksOn(swarm.id("b")).getFirst().serves());
     }

@@ -29,7 +29,8 @@ class StatusJsonTest extends StatusFixture {
                 all.arr("Nodes").get(1).text());
         assertEquals("""
                 {"ID":"app","Name":"app","DesiredTasks":3,"RunningTasks":2,"CompletedTasks":0,\
-                "UpdateState":"","TasksByNode":{"n2":2},"TiedTo":[]}""",
+                "UpdateState":"","TasksByNode":{"n2":2},"TiedTo":[],"SharesWith":[],\
+                "SeparateFiles":false}""",
                 all.arr("Services").getFirst().text());
     }
 

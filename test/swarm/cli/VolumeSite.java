@@ -37,7 +37,7 @@ final class VolumeSite {
 
     final MemorySwarm swarm = new MemorySwarm("id", "a", "b", "c");
     final LeaderFixture leader = swarm.leader;
-    private final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
+    final ScriptedEnvironment world = new ScriptedEnvironment("world.json");
     /// The volumes of each engine.
     private final TreeMap<NodeId, TreeMap<String, Volume.Driver>> engines = new TreeMap<>();
     /// The nodes that neither report their volumes nor keep notes.

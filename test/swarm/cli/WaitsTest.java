@@ -232,7 +232,7 @@ class WaitsTest {
         start(VOLUME + " --label swarm.data=pinned");
         swarm.join("b");
         run("node rm -f a");
-        assertFalse(assertShows("status", "service move --no-copy web.1")
+        assertFalse(assertShows("status", "Join that host again, or restore a backup")
                 .contains("Make a available"));
     }
 

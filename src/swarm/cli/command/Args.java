@@ -71,9 +71,9 @@ public final class Args {
         if (flag == Flag.NONE) {
             help = name.equals("help");
             if (!help) {
-                throw command.usageError("unknown flag: " + word.substring(0, end)
-                        + (letter ? "" : Suggestion.of("--" + name,
-                                Flag.names(Flag.concat(flags, GlobalFlags.TABLE)))));
+                String typed = word.substring(0, end);
+                throw command.usageError("unknown flag: " + typed + Suggestion.ofFlag(typed,
+                        Flag.names(Flag.concat(flags, GlobalFlags.TABLE))));
             }
         } else if (behind.startsWith("=")) {
             take(flag, behind.substring(1));

@@ -7,6 +7,7 @@ import java.util.List;
 public final class Help {
     private static final int WIDTH = 80;
     private static final int COMMANDS_COLUMN = 16;
+    private static final String SLOT = "A slot is one replica of a service, such as web.1.";
 
     /// Commands under one heading.
     public record Section(String title, List<Command> commands) { }
@@ -32,7 +33,8 @@ public final class Help {
         for (Flag flag : flags) {
             row(out, flag.usage(), column, flag.text());
         }
-        return out.toString();
+        boolean namesSlots = out.indexOf("slot") >= 0;
+        return out + (namesSlots ? "\n" + SLOT : "") + "\nThe manual begins at `man swarm`.\n";
     }
 
     /// Appends a text that is wrapped from `column` on, after `name`. A word that is longer than a

@@ -40,6 +40,16 @@ public final class Suggestion {
         return nearest.isEmpty() ? "" : "\n\nDid you mean " + String.join(" or ", nearest) + "?";
     }
 
+    /// The same for a flag. The `-v` of `docker run` is a mount here; no other letter is compared.
+    static String ofFlag(String typed, List<String> known) {
+        boolean describesContainer = known.contains("--entrypoint");
+        if (describesContainer && typed.matches("-v|--volume")) {
+            return "\n\nA volume is a mount of the service: give '--mount src=NAME,dst=PATH' to "
+                    + "'service create', or '--mount-add' to 'service update'.";
+        }
+        return typed.startsWith("--") ? of(typed, known) : "";
+    }
+
     /// Returns a paragraph that names Docker's command with the typed name; "" if it has none.
     public static String ofDocker(String typed) {
         return OF_DOCKER.contains(typed)

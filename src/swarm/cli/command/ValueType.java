@@ -19,8 +19,12 @@ public enum ValueType {
     /// Values that become objects.
     ULIMIT, RESOURCE, DRIVER, EXTERNAL_CA, NETWORK, MOUNT, PORT, PREF, SECRET, CONFIG;
 
-    /// Returns the word that help shows after the flag.
+    /// Returns the word that help shows after the flag. Where the type's name would only repeat
+    /// the flag, it is Docker's word.
     String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        if (this == ENV || this == ENV_FILE || this == HOST) {
+            return LIST.word();
+        }
+        return this == IMAGE ? STRING.word() : name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

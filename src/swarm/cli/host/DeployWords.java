@@ -50,19 +50,21 @@ public record DeployWords(List<String> files, List<String> others) {
         return hasVerb && !asksHelp && !files.isEmpty() && others.getFirst().equals("stack");
     }
 
-    /// Returns the stack's name if the client is to wait for its services.
-    public Optional<String> awaitedStack() {
-        boolean waits = false;
+    /// Returns whether the client is to wait for the services.
+    public boolean waits() {
+        return others.reversed().stream().filter(word -> word.matches(DETACH)).limit(1)
+                .anyMatch(word -> word.matches(NO_DETACH));
+    }
+
+    public String stack() {
         String stack = "";
         for (int at = 1; at < others.size(); at++) {
             String word = others.get(at);
-            if (word.matches(DETACH)) {
-                waits = word.matches(NO_DETACH);
-            } else if (!word.startsWith("-") && !others.get(at - 1).equals("--resolve-image")) {
+            if (!word.startsWith("-") && !others.get(at - 1).equals("--resolve-image")) {
                 stack = word;
             }
         }
-        return waits ? Optional.of(stack) : Optional.empty();
+        return stack;
     }
 
     /// Returns the words that run `stack VERB` on the files, with these further words.

@@ -53,6 +53,8 @@ final class StatusJson {
                 .with("CompletedTasks", count.completedTasks())
                 .with("UpdateState", json.obj("UpdateStatus").str("State"))
                 .with("TasksByNode", json.obj("TasksByNode"))
-                .with("TiedTo", Json.arr(service.tiedTo()));
+                .with("TiedTo", Json.arr(service.tiedTo()))
+                .with("SharesWith", Json.arr(service.sharesWith()))
+                .with("SeparateFiles", service.separateFiles());
     }
 }

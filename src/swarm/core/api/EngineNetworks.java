@@ -61,23 +61,26 @@ public final class EngineNetworks {
     public static ApiResponse inspect(String name, boolean forService, ApiResponse ofSwarm,
             ApiResponse ofEngine) {
         Json.Obj network = json(ofEngine).asObj();
-        boolean there = ofEngine.status() == 200;
+        boolean engineHasIt = ofEngine.status() == 200;
+        boolean engineLacksIt = ofEngine.status() == 404;
+        boolean isBridgeOfSwarm = engineHasIt && !id(network).isEmpty();
         if (ofSwarm.status() == 200) {
-            return !there || id(network).isEmpty() ? ofSwarm : ApiResponse.json(200,
+            return !isBridgeOfSwarm ? ofSwarm : ApiResponse.json(200,
                     json(ofSwarm).asObj().with("Containers", network.obj("Containers")));
         }
-        if (there && !id(network).isEmpty()) {
+        if (isBridgeOfSwarm) {
             return ApiResponse.json(200, shown(network));
         }
         if (ofSwarm.status() != 404) {
             return ofSwarm;
         }
-        if (forService && (ofEngine.status() != 404 || name.equals("ingress"))) {
-            String own = there ? network.str("Name") : name;
+        boolean isLeftToValidation = forService && (!engineLacksIt || name.equals("ingress"));
+        if (isLeftToValidation) {
+            String own = engineHasIt ? network.str("Name") : name;
             return ApiResponse.json(200, Json.obj().with("Name", own).with("Id", own)
                     .with("Scope", "swarm"));
         }
-        return ofEngine.status() == 404 ? Messages.notFound("network", name) : ofEngine;
+        return engineLacksIt ? Messages.notFound("network", name) : ofEngine;
     }
 
     /// The answer for a client that wants a network only if it has this scope. All fit no scope.

@@ -13,6 +13,7 @@ import swarm.core.model.Version;
 import swarm.core.replies.Deployment;
 import swarm.core.replies.ServiceSummary.Counts;
 import swarm.core.store.View;
+import swarm.core.volumes.Sharing;
 import swarm.json.Json;
 import swarm.json.JsonView;
 import swarm.json.RecordCodec;
@@ -100,7 +101,8 @@ final class ServiceApi {
                         .of(service, view.tasksOf(service.id()));
                 json = json.with("Deployment", RecordCodec.toJson(deployment, JsonView.API));
             }
-            return ApiResponse.json(200, json);
+            return ApiResponse.json(200, !request.flag("warnings") ? json
+                    : json.with("Warnings", Json.arr(new Sharing(service, view).warnings())));
         });
     }
 

@@ -31,6 +31,7 @@ import swarm.core.scheduler.UnmetDemands;
 import swarm.core.slots.NewTask;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
+import swarm.core.volumes.Sharing;
 
 /// Serves `GET /tasks?summary=1`: a [ServiceSummary] for each service.
 final class TaskSummary {
@@ -75,9 +76,12 @@ final class TaskSummary {
         List<TaskError> errors = withErrors(service, others).stream().map(this::error).toList();
         Optional<Deployment> deployment = service.updatePaused() || service.isRolledBack()
                 ? Optional.of(deployments.of(service, tasks)) : Optional.empty();
+        Sharing sharing = new Sharing(service, view);
+        SortedMap<String, Long> byNode = byNode(tasks);
         return new ServiceSummary(service.key(), spec(service.spec()), update, service.jobStatus(),
-                counts, byNode(tasks), SlotApi.tiedTo(service, tasks, view),
-                doneSlots(service, tasks), lostSlots, errors, waits(others), deployment);
+                counts, byNode, SlotApi.tiedTo(service, tasks, view), sharing.partners(tasks),
+                byNode.size() > 1 && sharing.separatesReplicas(), doneSlots(service, tasks),
+                lostSlots, errors, waits(others), deployment);
     }
 
     private List<ServiceSummary.Waiting> waits(List<Task> tasks) {

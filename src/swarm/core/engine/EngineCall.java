@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.FetchOrder;
 import swarm.core.model.HostSettings;
-import swarm.core.model.Lineage;
+import swarm.core.model.KeptVolumes;
 import swarm.core.model.Network;
 import swarm.core.model.PortConfig;
 import swarm.core.model.ResourceRequirements;
@@ -90,11 +90,11 @@ public sealed interface EngineCall {
     /// Everything needed to create a container: the task's spec with expanded templates, the
     /// labels, the ports to bind on the host (those of mode ingress only at `address`), the node's
     /// own network by its name in the engine, those of the swarm, the secrets and configs, and
-    /// what the container gets of the host. With `kept`, it gets the volumes of its lineage.
+    /// what the container gets of the host. With `kept`, it gets its slot's kept volumes.
     record ContainerRequest(String name, ContainerSpec spec, SortedMap<String, String> labels,
             Optional<ResourceRequirements> resources, Optional<TaskSpec.LogDriver> logDriver,
             List<PortConfig> hostPorts, String address, String network, List<Endpoint> networks,
-            List<ContainerFile> files, HostSettings host, Optional<Lineage.Names> kept) {
+            List<ContainerFile> files, HostSettings host, Optional<KeptVolumes.NameParts> kept) {
         /// The network of a container that asks for none.
         public static final String DEFAULT_NETWORK = "default";
 

@@ -8,7 +8,7 @@ public record FileQuery(Kind kind, boolean early) {
         SURVEY,
         /// The checksums of the names and the contents.
         CHECKSUMS,
-        /// Whether it has files. The answer has a part only then.
+        /// Whether it has files. The answer has a part only then. Only 0.15.0 asks that.
         HAS_FILES
     }
 }

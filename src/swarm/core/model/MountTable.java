@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import swarm.json.Since;
 
 /// The network file systems of a node's machine, by their mount points. A path on one is on a
 /// *share*. The table also has the local file systems that cover a part of a share.
@@ -27,7 +26,7 @@ public record MountTable(SortedMap<String, Entry> entries) {
 
     /// `export` is the share's directory on its `server`. Each is empty if it is unknown. A cluster
     /// file system has no server, because its nodes often name different ones.
-    public record Entry(State state, String export, @Since(14) String server) {
+    public record Entry(State state, String export, String server) {
         /// An entry of which nothing else is known.
         public Entry(State state) {
             this(state, "", "");

@@ -16,6 +16,8 @@ import swarm.json.WriteEmpty;
 ///
 /// - `tasksByNode`: the number of running tasks on each node that is not down.
 /// - `tiedTo`: the nodes with local data, for which the service's slots would wait.
+/// - `sharesWith`: the names of the other services that mount its volumes on its nodes.
+/// - `separateFiles`: its replicas run on several nodes, and each node has files of its own.
 /// - `doneSlots`: the number of slots whose task has succeeded and is not meant to restart yet.
 /// - `lostSlots`: the number of a global service's missing tasks whose node or engine is down. That
 ///   is a problem of the node, so the next two members leave them out.
@@ -26,7 +28,7 @@ import swarm.json.WriteEmpty;
 public record ServiceSummary(@JsonName("ID") String id, Spec spec,
         Optional<UpdateStatus> updateStatus, Optional<Service.JobStatus> jobStatus,
         Counts serviceStatus, @WriteEmpty SortedMap<String, Long> tasksByNode,
-        List<String> tiedTo,
+        List<String> tiedTo, List<String> sharesWith, boolean separateFiles,
         @WriteEmpty long doneSlots, long lostSlots, @WriteEmpty List<TaskError> tasks,
         List<Waiting> waits, Optional<Deployment> deployment) {
 

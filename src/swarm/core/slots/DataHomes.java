@@ -36,26 +36,16 @@ public record DataHomes(View view) {
     }
 
     /// Returns whether a node's copy lacks what was written at the data's home.
-    ///
-    /// Without a note, that is an unused copy at which no slot is at home, or one that an earlier
-    /// release has marked. The latter may be the home of a slot that another service has left.
+    /// Without a note, that is an unused copy at which no slot is at home.
     public boolean isOld(NodeId node, String subject) {
         Volume copy = stored(node, subject);
-        if (copy.note().isPresent()) {
-            return copy.note().get().left();
-        }
-        List<SlotRecord> here = view.slotRecordsWithVolume(subject, node);
-        if (here.isEmpty()) {
-            boolean isUnused = copy.driver().filter(Volume.Driver::unused).isPresent();
-            return (copy.stale() || isUnused) && !isShared(copy);
-        }
-        return copy.stale() && !isShared(copy) && view.slotRecordsWith(subject).stream()
-                .anyMatch(other -> !other.node().equals(node)
-                        && !other.service().equals(here.getFirst().service()));
+        boolean isUnused = copy.driver().filter(Volume.Driver::unused).isPresent();
+        return copy.note().map(MoveNote::left).orElseGet(() ->
+                isUnused && !isShared(copy) && view.slotRecordsWithVolume(subject, node).isEmpty());
     }
 
     public Optional<MoveNote> note(NodeId node, String subject) {
-        return stored(node, subject).lastNote();
+        return stored(node, subject).note();
     }
 
     /// Returns the generation for a task that gets this node; empty if it follows no local data.
@@ -219,7 +209,7 @@ public record DataHomes(View view) {
 
     /// Returns the name under which an engine keeps the note of a record.
     public Optional<String> noteName(Volume subject) {
-        return subject.lastNote().map(note ->
+        return subject.note().map(note ->
                 MoveNote.Kept.of(subject.name(), note, view.cluster().orElseThrow().id()).name());
     }
 
@@ -231,7 +221,7 @@ public record DataHomes(View view) {
 
     /// Returns whether a task's volume or path on a node has files that other nodes cannot reach.
     /// After the node's removal, the report of any other counts.
-    boolean isLocal(Task task, NodeId node, String source) {
+    public boolean isLocal(Task task, NodeId node, String source) {
         Stream<NodeId> reporters = view.node(node).isPresent() ? Stream.of(node)
                 : view.nodesWithVolume(source).stream().map(Node::id);
         return reporters.noneMatch(id -> isShared(stored(id, source)))

@@ -110,7 +110,8 @@ enum Index {
                 && before.networks() == after.networks() && before.spec() == after.spec()
                 && before.serviceId() == after.serviceId()
                 && before.serviceName().equals(after.serviceName())
-                && before.serviceLabels() == after.serviceLabels();
+                && before.serviceLabels() == after.serviceLabels()
+                && before.kept().equals(after.kept());
     }
 
     /// The key of a name, or of the beginning of names.

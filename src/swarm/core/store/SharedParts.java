@@ -44,7 +44,7 @@ final class SharedParts {
                 task.labels(), spec, task.serviceId(), task.slot(), task.nodeId(), task.status(),
                 task.desiredState(), task.networks(), task.genericResources(), task.jobIteration(),
                 task.serviceName(), serviceLabels, task.endpoint(), task.specVersion(),
-                task.firstVersion(), task.copy(), task.generation(), task.lineage());
+                task.firstVersion(), task.copy(), task.generation(), task.kept());
     }
 
     /// Returns an object that equals the given one.
@@ -77,7 +77,7 @@ final class SharedParts {
                 among(task.serviceName(), now.name(), before.name()),
                 among(task.serviceLabels(), now.labels(), before.labels()), task.endpoint(),
                 task.specVersion(), task.firstVersion(), task.copy(), task.generation(),
-                task.lineage());
+                task.kept());
     }
 
     private static TaskNetwork of(TaskNetwork attached, View view) {

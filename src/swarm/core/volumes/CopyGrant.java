@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import swarm.core.model.FetchOrder;
 import swarm.core.model.FileQuery;
+import swarm.core.model.Generation;
 import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.RestartPolicy;
@@ -16,16 +17,21 @@ import swarm.core.model.TaskId;
 import swarm.core.model.TemplateExpansion;
 import swarm.core.model.Volume;
 import swarm.core.planner.Action;
+import swarm.core.slots.DataHomes;
 import swarm.core.slots.SlotFacts;
 import swarm.core.slots.SlotRelocation;
 import swarm.core.slots.SlotState;
 import swarm.core.store.View;
 
 /// The leader's answer to a node that asks for a volume or a path of another node. It gets one only
-/// for its task in a stored move, and only while nothing else has that data.
+/// for its task in a stored move, and only while nothing else has that data. A volume that such a
+/// move has brought is granted again for a task that has yet to start on it.
 public sealed interface CopyGrant {
     /// The node may have the volume or path of this name on `source`.
     record Granted(NodeId source, String volume) implements CopyGrant { }
+
+    /// No task of the node has come with this data, so the node need not have it.
+    record NoMove(String reason) implements CopyGrant { }
 
     /// The old tasks have yet to end. The node asks again.
     record NotYet() implements CopyGrant { }
@@ -42,10 +48,11 @@ public sealed interface CopyGrant {
         Optional<FetchOrder> order = slot.flatMap(found -> new SlotRelocation(found).task())
                 .filter(fetching -> fetching.id().equals(id)).flatMap(Task::copy)
                 .filter(copy -> query.isPresent() || !copy.onlyCompares());
-        Optional<String> item = order.flatMap(copy -> nameOnSource(copy, volume, query));
+        Optional<String> item = order.stream().flatMap(copy -> copy.items().stream())
+                .filter(its -> its.to().equals(volume)).map(FetchOrder.Item::from).findFirst();
         Optional<Node> home = slot.flatMap(found -> view.node(found.record().node()));
         if (item.isEmpty() || home.isEmpty()) {
-            return new Refused("no move brings " + FetchOrder.describe(volume) + " to this node");
+            return again(view, asker, task, volume);
         }
         Optional<String> obstacle =
                 obstacle(slot.get(), order.get(), view.node(asker).orElseThrow());
@@ -58,13 +65,24 @@ public sealed interface CopyGrant {
         return isDue ? new Granted(home.get().id(), item.get()) : new NotYet();
     }
 
-    private static Optional<String> nameOnSource(FetchOrder order, String volume,
-            Optional<FileQuery> query) {
-        if (query.filter(asked -> asked.kind() == FileQuery.Kind.HAS_FILES).isPresent()) {
-            return Optional.of(volume).filter(order.leftBehind()::contains);
+    /// Grants the copy that a move has left behind, as long as the task of that move is wanted.
+    private static CopyGrant again(View view, NodeId asker, Optional<Task> task, String volume) {
+        String refusal = "no move brings " + FetchOrder.describe(volume) + " to this node";
+        Optional<FetchOrder.Item> brought = view.tasksOn(asker).stream().filter(Task::wanted)
+                .flatMap(mover -> mover.copy().stream()).flatMap(order -> order.volumes().stream())
+                .filter(item -> item.to().equals(volume)).findFirst();
+        if (brought.isEmpty()) {
+            return new NoMove(refusal);
         }
-        return order.items().stream().filter(item -> item.to().equals(volume))
-                .map(FetchOrder.Item::from).findFirst();
+        DataHomes homes = new DataHomes(view);
+        Generation last = homes.newest(asker, List.of(volume));
+        String name = brought.get().from();
+        boolean isDue = !brought.get().isPath() && homes.hasArrived(asker, volume)
+                && task.filter(its -> its.wanted() && !its.hasRun()).isPresent();
+        return view.nodesWithVolume(name).stream().filter(node -> isDue && homes
+                .note(node.id(), name).filter(note -> note.left() && note.generation().equals(last))
+                .isPresent()).<CopyGrant>map(node -> new Granted(node.id(), name)).findFirst()
+                .orElse(new Refused(refusal));
     }
 
     private static boolean mayRun(Task task) {

@@ -110,7 +110,7 @@ public final class VolumeLoop implements ControlLoop {
             Optional<Volume.Driver> reported, View view) {
         DataHomes homes = new DataHomes(view);
         Volume stored = homes.stored(node, name);
-        boolean keepsNote = stored.lastNote().isPresent() && view.node(node).isPresent()
+        boolean keepsNote = stored.note().isPresent() && view.node(node).isPresent()
                 && homes.isRecorded(name);
         if (reported.isEmpty() && !keepsNote) {
             return view.volume(node, name).map(Change.Delete::of);

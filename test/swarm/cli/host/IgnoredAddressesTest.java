@@ -85,7 +85,7 @@ class IgnoredAddressesTest {
 
     private static Optional<String> awaited(String rest) {
         return DeployWords.parse(List.of(("stack deploy -c a " + rest).split(" ")))
-                .flatMap(DeployWords::awaitedStack);
+                .filter(DeployWords::waits).map(DeployWords::stack);
     }
 
     @Test void addressMayStayBesideItsLabel() throws CommandException {

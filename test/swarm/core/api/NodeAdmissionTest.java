@@ -174,8 +174,8 @@ final class NodeAdmissionTest {
         }
         swarm.apply(new Change.Update(node(NEW).withManager(Optional.empty())));
         done(NodeAdmission.leave(joined(NEW, 1)));
-        assertEquals(new Node.Status(Node.State.DOWN, "node left the swarm", "10.78.0.12"),
-                node(NEW).status());
+        assertEquals(new Node.Status(Node.State.DOWN, "node left the swarm", "10.78.0.12", true,
+                Optional.empty()), node(NEW).status());
         assertEquals(200, swarm.ask("DELETE", "/nodes/" + NEW, "", "").status());
         done(NodeAdmission.leave(joined(NEW, 1)));
     }

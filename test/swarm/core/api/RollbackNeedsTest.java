@@ -67,7 +67,7 @@ final class RollbackNeedsTest {
         Instant ahead = swarm.service("web").updatedAt().plusSeconds(180);
         assertTrue(Rollback.mayNeed(swarm.view().networks().getFirst(), swarm.view(),
                 new Moment(0, ahead, new Random(1), swarm.view().index(),
-                        _ -> Reachability.UNKNOWN)));
+                        _ -> Reachability.UNKNOWN, true)));
     }
 
     @Test void areKeptWhileAnUpdateIsPausedWithTasksThatDoNotRun() {

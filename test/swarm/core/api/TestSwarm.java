@@ -149,7 +149,8 @@ final class TestSwarm {
     }
 
     private MemoryApi api() {
-        return new MemoryApi(view, quorum(), new Moment(0, now, random, 0, this::reachability),
+        return new MemoryApi(view, quorum(),
+                new Moment(0, now, random, 0, this::reachability, true),
                 this::apply);
     }
 

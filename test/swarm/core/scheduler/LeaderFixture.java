@@ -35,12 +35,15 @@ import swarm.core.store.Command;
 import swarm.core.store.ControlLoop;
 import swarm.core.store.Moment;
 import swarm.core.store.Outcome;
+import swarm.core.store.Reachability;
 import swarm.core.store.Store;
 import swarm.core.store.StoreEvent;
 import swarm.core.store.Transaction;
 import swarm.core.store.View;
 import swarm.json.JsonException;
+import swarm.json.JsonView;
 import swarm.json.RecordCodec;
+import swarm.json.Since;
 
 /// A simulated leader for tests of control loops. It runs the loops until none has anything to do,
 /// applies their decisions, moves a virtual clock from deadline to deadline, and acts as the nodes'
@@ -60,6 +63,8 @@ public final class LeaderFixture {
     public boolean hasSameFiles;
     /// What the agents report about the image of each task.
     public List<ImageVolume> imageVolumes = List.of();
+    /// The release whose records all managers can read. The log gets nothing of a later one.
+    public int release = Since.RELEASE;
     /// Log index of the last command.
     private long index = 9;
     /// The virtual clock, in ms.
@@ -132,8 +137,18 @@ public final class LeaderFixture {
             if (++decisions > DECISIONS_MAX || changes > ControlLoop.BATCH_CHANGES) {
                 throw new AssertionError("no end, or too much at once: " + wanted);
             }
-            perform(wanted);
+            perform(release == Since.RELEASE ? wanted
+                    : wanted.stream().map(this::readable).toList());
         } while (!wanted.isEmpty() || deadline() <= now);
+    }
+
+    private Transaction readable(Transaction whole) {
+        try {
+            return RecordCodec.fromBytes(Transaction.class,
+                    RecordCodec.toBytes(Transaction.class, whole, JsonView.node(release)));
+        } catch (JsonException e) {
+            throw new AssertionError(whole.toString(), e);
+        }
     }
 
     /// Returns the decision of the first loop that has one.
@@ -166,7 +181,8 @@ public final class LeaderFixture {
     }
 
     public Moment moment() {
-        return new Moment(now, wallClock(), random);
+        return new Moment(now, wallClock(), random, 0, _ -> Reachability.UNKNOWN,
+                release == Since.RELEASE);
     }
 
     /// Returns the leader's wall clock.

@@ -155,7 +155,7 @@ record DockerLogs(DockerApi api, String path) {
     }
 
     private static LogFrame asRequested(LogFrame frame, LogOptions request) {
-        if (request.timestamps() || time(frame).equals(Instant.EPOCH)) {
+        if (request.timestamps() || frame.stream() == LogFrame.SYSTEM_ERROR) {
             return frame;
         }
         return new LogFrame(frame.stream(),

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.KeptVolumes;
 import swarm.core.model.Mount;
 import swarm.core.model.Volume;
 import swarm.core.model.VolumeDevice;
@@ -101,6 +102,11 @@ final class DockerVolumes {
         }
         for (Json item : running.json().asArr()) {
             Json.Obj container = item.asObj();
+            // COMPAT(0.17.0): remove; a task of 0.15.0 has kept volumes for temporary files too
+            container.arr("Mounts").stream().map(Json::asObj)
+                    .filter(its -> ImageVolumes.TEMPORARY.matcher(its.str("Destination")).matches())
+                    .map(its -> its.str("Name")).filter(name -> name.startsWith(KeptVolumes.PREFIX))
+                    .forEach(volumes::remove);
             List<String> written = container.arr("Mounts").stream().map(Json::asObj)
                     .filter(mount -> mount.bool("RW")).map(mount -> mount.str("Name"))
                     .filter(volumes::containsKey).toList();

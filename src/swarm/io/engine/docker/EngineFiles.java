@@ -3,9 +3,13 @@ package swarm.io.engine.docker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import swarm.core.model.Ids;
 import swarm.core.model.Mount;
 import swarm.http.Request;
 import swarm.json.Json;
@@ -18,28 +22,26 @@ final class EngineFiles {
     final DockerApi api;
     /// Tells this daemon's holders from those of others on the same engine.
     private final String owner;
-    /// Whether the holders of earlier runs were removed. Guarded by `this`.
-    private boolean swept;
+    /// The names of the holders that are in use.
+    private final Set<String> open = ConcurrentHashMap.newKeySet();
 
     EngineFiles(DockerApi api, String owner) {
         this.api = api;
         this.owner = owner;
     }
 
-    /// Removes the holders that a killed daemon has left, once.
-    synchronized void sweep() throws IOException {
-        if (swept) {
-            return;
-        }
+    /// Removes the holders that the end of a daemon or of the engine has left.
+    void sweep() throws IOException {
         String filters = Json.obj()
                 .with("label", Json.arr(List.of(VolumeHolder.LABEL + "=" + owner))).text();
         for (Json holder : api.ask("/containers/json?all=true&filters=" + Request.escaped(filters))
                 .expect(200).json().asArr()) {
-            if (holder.asObj().obj("Labels").str(VolumeHolder.LABEL).equals(owner)) {
-                new VolumeHolder(api, holder.asObj().str("Id")).close();
+            String name = String.join("", holder.asObj().texts("Names")).replace("/", "");
+            boolean isOwn = holder.asObj().obj("Labels").str(VolumeHolder.LABEL).equals(owner);
+            if (isOwn && !open.contains(name)) {
+                new VolumeHolder(api, holder.asObj().str("Id"), open).close();
             }
         }
-        swept = true;
     }
 
     /// Returns a holder, which the caller closes; empty if there is no such volume or path.
@@ -53,13 +55,24 @@ final class EngineFiles {
     }
 
     Optional<VolumeHolder> hold(Mount mount) throws IOException {
-        sweep();
-        return VolumeHolder.of(api, mount, owner);
+        VolumeHolder holder = newHolder();
+        EngineResponse made =
+                holder.create(VolumeHolder.anyImage(api), List.of(VolumeHolder.held(mount)), owner);
+        if (made.status() == 400 && mount.source().startsWith("/")) {
+            return Optional.empty();
+        }
+        made.expect(201);
+        return Optional.of(holder);
     }
 
     VolumeHolder hold(String image, List<Mount> mounts) throws IOException {
-        sweep();
-        return VolumeHolder.of(api, image, mounts, owner);
+        VolumeHolder holder = newHolder();
+        holder.create(image, mounts, owner).expect(201);
+        return holder;
+    }
+
+    private VolumeHolder newHolder() {
+        return new VolumeHolder(api, VolumeHolder.TOP + "-" + Ids.random(new SecureRandom()), open);
     }
 
     /// Returns the directory or file that this daemon can copy with [HostTar]; empty if it cannot.

@@ -34,7 +34,8 @@ import swarm.runtime.BlockingCalls;
 /// ```
 ///
 /// The file has a line for each [StagedCopy] of a path. It is deleted with the partial volumes, and
-/// published when they are whole.
+/// published when they are whole. A further directory has an empty file for each of the
+/// [UnstartedCopies].
 ///
 /// Invariants: the file is durable before the first volume exists. A partial volume is not
 /// reported, and no container starts on it. No other is deleted, because a container that is not a
@@ -49,6 +50,7 @@ final class FetchedVolumes {
     private final EngineFiles files;
     private final DockerApi api;
     private final Path dir;
+    private final Path unstarted;
     private final Runnable onChange;
     /// The tasks whose partial volumes a thread writes or deletes. No other touches them.
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
@@ -58,6 +60,7 @@ final class FetchedVolumes {
         this.files = files;
         this.api = files.api;
         this.dir = dir;
+        this.unstarted = dir.resolveSibling("unstarted");
         this.onChange = onChange;
     }
 
@@ -76,6 +79,32 @@ final class FetchedVolumes {
 
     boolean isWhole(String task) {
         return has(task, WHOLE);
+    }
+
+    /// Returns whether a volume exists, and was made for a move.
+    boolean isCopy(String name) throws IOException {
+        return VolumeHolder.volume(api, name).filter(its -> !taskOf(its).isEmpty()).isPresent();
+    }
+
+    boolean isUnstarted(String name) {
+        return name.matches("\\w[\\w.-]*") && Files.exists(unstarted.resolve(name));
+    }
+
+    void addUnstarted(String name) throws IOException {
+        Files.write(Files.createDirectories(unstarted).resolve(name), new byte[0]);
+        force(unstarted);
+    }
+
+    void onStarted(String container) throws IOException {
+        for (String name : Files.exists(unstarted) ? volumesIn(container) : List.<String>of()) {
+            removeUnstarted(name);
+        }
+    }
+
+    void removeUnstarted(String name) throws IOException {
+        if (isUnstarted(name)) {
+            Files.deleteIfExists(unstarted.resolve(name));
+        }
     }
 
     /// Creates a volume that counts as partial. The caller has the claim.
@@ -205,9 +234,7 @@ final class FetchedVolumes {
         if (tasks().isEmpty()) {
             return true;
         }
-        List<String> tasks = tasksWith(api.ask("/containers/" + Request.escaped(container)
-                + "/json").expect(200, 404).found().asObj().arr("Mounts").stream()
-                .map(mount -> mount.asObj().str("Name")).toList());
+        List<String> tasks = tasksWith(volumesIn(container));
         for (String task : tasks) {
             if (isUnfinished(task)) {
                 return false;
@@ -219,6 +246,12 @@ final class FetchedVolumes {
             onChange.run();
         }
         return true;
+    }
+
+    private List<String> volumesIn(String container) throws IOException {
+        return api.ask("/containers/" + Request.escaped(container) + "/json").expect(200, 404)
+                .found().asObj().arr("Mounts").stream().map(mount -> mount.asObj().str("Name"))
+                .toList();
     }
 
     private boolean isUnfinished(String task) throws IOException {

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import swarm.json.Since;
 
 /// What the source of a move tells its target about a volume or a path.
 ///
@@ -15,7 +14,6 @@ import swarm.json.Since;
 /// - `idMap`: that of the source's engine, see [EngineFiles#idMap].
 /// - `realPath`: their place without links; empty without direct access.
 /// - `parents`: the directories above that, the nearest first.
-@Since(14)
 public record FileSurvey(long bytes, long size, long stamp, String idMap, String realPath,
         List<Owner> parents) {
     /// The survey of something that does not exist.

@@ -1,19 +1,26 @@
 package swarm.io.engine.docker;
 
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
+import swarm.core.model.FetchOrder;
 import swarm.core.model.FileQuery;
+import swarm.core.model.Ids;
 import swarm.core.model.TaskId;
 import swarm.http.HttpClient;
+import swarm.http.HttpException;
 import swarm.runtime.IoConsumer;
 
 /// The [VolumeFetch]es in progress. As with a pull, the agent repeats its call until the result is
 /// there, and a fetch that it no longer asks for ends.
 public final class VolumeFetches {
+    /// The status with which the leader refuses data that no move brings to this node.
+    public static final int NO_MOVE = 410;
+
     /// The way to the volumes of other nodes.
     public interface Leader {
         /// Passes the [VolumeFrames] of a task's volume or path, or of a query about it, to
@@ -26,8 +33,9 @@ public final class VolumeFetches {
 
     private final EngineFiles files;
     private final FetchedVolumes copies;
-    /// A fetch is removed when its result was returned, or when it is abandoned.
-    private final Map<TaskId, VolumeFetch> fetches = new ConcurrentHashMap<>();
+    /// By task, or by volume for a repeated copy. A fetch is removed when its result was returned,
+    /// or when it is abandoned.
+    private final Map<String, VolumeFetch> fetches = new ConcurrentHashMap<>();
     /// Set by any thread, when the node enters a swarm.
     private volatile Leader leader = (_, _, _, _) -> {
         throw new IOException("this node is in no swarm");
@@ -48,11 +56,39 @@ public final class VolumeFetches {
     }
 
     EngineAnswer ensure(EngineCall.FetchVolumes call) {
-        VolumeFetch fetch = fetches.computeIfAbsent(call.task(),
-                _ -> new VolumeFetch(call, files, copies, leader).start());
+        return ensure(call.task().text(), call.task().text(), call);
+    }
+
+    /// Copies a volume again, once for all tasks that need it. The copy gets an id of its own,
+    /// because its failure must not discard the volumes that have arrived.
+    EngineAnswer repeat(String volume, TaskId task, FetchOrder order) {
+        return ensure(volume, Ids.random(new SecureRandom()),
+                new EngineCall.FetchVolumes(task, order));
+    }
+
+    boolean repeats(String volume) {
+        return fetches.containsKey(volume);
+    }
+
+    /// A copy whose move was undone, or is long over, may be deleted like any volume.
+    private boolean pull(TaskId task, String volume, Optional<FileQuery> query,
+            IoConsumer<HttpClient.Parts> reader) throws IOException {
+        try {
+            return leader.pull(task, volume, query, reader);
+        } catch (HttpException refused) {
+            if (refused.status() == NO_MOVE) {
+                copies.removeUnstarted(volume);
+            }
+            throw refused;
+        }
+    }
+
+    private EngineAnswer ensure(String key, String id, EngineCall.FetchVolumes call) {
+        VolumeFetch fetch = fetches.computeIfAbsent(key,
+                _ -> new VolumeFetch(call, id, files, copies, this::pull).start());
         EngineAnswer answer = fetch.await();
         if (!(answer instanceof EngineAnswer.InProgress)) {
-            fetches.remove(call.task(), fetch);
+            fetches.remove(key, fetch);
         }
         return answer;
     }

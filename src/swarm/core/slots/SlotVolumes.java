@@ -1,0 +1,72 @@
+package swarm.core.slots;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import swarm.core.model.ImageVolume;
+import swarm.core.model.KeptVolumes;
+import swarm.core.model.Storage;
+import swarm.core.model.Task;
+import swarm.core.model.Volume;
+import swarm.core.store.Change;
+
+/// Learns the names of a slot's [KeptVolumes] from the list of its last node. Replicas replace one
+/// another, so none of them gains such a volume; a slot that had it before them keeps it.
+///
+/// Leaves to others: which VOLUME of an image is kept (`io.engine.docker.ImageVolumes`).
+public record SlotVolumes(SlotState slot) {
+    /// Returns the changes that give the slot and its running task the volumes that the node has
+    /// kept for it. A global slot never changes its node, and so needs no record of them.
+    List<Change> decide(Task task, boolean mayStoreNames) {
+        KeptVolumes next = KeptVolumes.after(task,
+                mayStoreNames && keepsData(task) ? names(task) : List.of());
+        List<Change> changes = new ArrayList<>();
+        if (!next.names().equals(task.keptNames())) {
+            changes.add(new Change.Update(task.withKept(Optional.of(next))));
+        }
+        Optional<KeptVolumes> stored = slot.record().kept();
+        if (stored.isPresent() ? !stored.get().equals(next) : task.status().keepsVolume()) {
+            slot.withRecord(slot.record().withKept(next)).save().ifPresent(changes::add);
+        }
+        return changes;
+    }
+
+    /// Returns a new task with the volumes that the slot's last node has, also if the record names
+    /// none: it may be of an earlier release, or the last task may have hidden them by mistake.
+    public Task addTo(Task sample) {
+        Optional<KeptVolumes> last = sample.kept().filter(kept -> kept.node().isPresent());
+        if (last.isEmpty() || !last.get().names().isEmpty() || slot.last()
+                .filter(old -> !keepsData(old) && !mayHaveHidden(old, sample)).isPresent()) {
+            return sample;
+        }
+        return sample.withKept(Optional.of(new KeptVolumes(last.get().node(), last.get().number(),
+                names(sample.withNode(last.get().node().orElseThrow())))));
+    }
+
+    private boolean mayHaveHidden(Task old, Task next) {
+        boolean returnsToImage = slot.service().rollingBack()
+                && !old.spec().container().image().equals(next.spec().container().image());
+        return !isBesideShare(old)
+                && (returnsToImage || !old.spec().mounts().equals(next.spec().mounts()));
+    }
+
+    private boolean keepsData(Task task) {
+        boolean isReplica = task.keptNames().isEmpty() && slot.service().hasReplicas();
+        return task.status().keepsVolume() && !isBesideShare(task) && !isReplica;
+    }
+
+    /// A second VOLUME beside one on a share gives no home: MongoDB has one that stays empty.
+    private boolean isBesideShare(Task task) {
+        return task.status().keepsVolume() && !ImageVolume.areMissed(task.status().imageVolumes())
+                && slot.storage(task.withKept(Optional.empty())) == Storage.SHARED;
+    }
+
+    /// The target of a move may not have listed its copies yet, so a task's own names stay.
+    private List<String> names(Task task) {
+        List<Volume> listed = slot.view().volumeTable()
+                .withIdPrefix(Volume.key(task.nodeId().orElseThrow(), KeptVolumes.prefix(task)));
+        return Stream.concat(task.keptNames().stream(), listed.stream().map(Volume::name))
+                .sorted().distinct().toList();
+    }
+}
