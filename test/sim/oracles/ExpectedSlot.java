@@ -119,6 +119,10 @@ public final class ExpectedSlot {
     /// The host becomes the home if the managers learn that the task has run there.
     void onStartAway(SimHost host) {
         updated |= homeIsFull;
+        mayMoveTo(host);
+    }
+
+    void mayMoveTo(SimHost host) {
         home.ifPresent(old -> possibleHomes.add(old.number));
         possibleHomes.add(host.number);
         home = Optional.empty();

@@ -176,6 +176,14 @@ public final class MaintenanceOracle {
         });
     }
 
+    /// A host has found for a task that it has the same files as the slot's home.
+    public void onSameFiles(Task task, SimHost host) {
+        slotOf(task.serviceId().text(), task.containerName())
+                .filter(slot -> slot.service.followsSameFiles() && slot.displaced())
+                .ifPresent(slot -> slot.mayMoveTo(host));
+        renewExceptions();
+    }
+
     private void onReportedRunning(Run run) {
         if (run.slot.possibleHomes.contains(run.host.number)) {
             run.slot.onArrival(run.host);

@@ -154,6 +154,12 @@ public final class Workload {
         return local() && (label.isEmpty() ? !waitEnds : label.equals("pinned"));
     }
 
+    /// Whether a drain may take a slot to a host that has the same files.
+    boolean followsSameFiles() {
+        return data == Data.BIND && spec.obj("Labels").str("swarm.data").isEmpty()
+                && spec.obj("Labels").str("swarm.data-wait").isEmpty();
+    }
+
     /// Whether a slot leaves a home that is drained or excluded without any wait.
     public boolean leavesAtOnce() {
         return !local() || spec.obj("Labels").str("swarm.data").equals("local");

@@ -12,6 +12,8 @@ import sim.SimHost;
 import sim.oracles.MaintenanceOracle;
 import sim.oracles.Violation;
 import sim.oracles.Workload;
+import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.EngineCall;
 import swarm.core.model.ServiceId;
 import swarm.core.model.Task;
 import swarm.core.store.Store;
@@ -22,7 +24,8 @@ import swarm.json.Json;
 /// A small swarm under ordinary maintenance. Each step of a seed's script is one of the
 /// [ServiceOperations], one of the [HostOperations], both at once, or several releases during one
 /// absence of a host; then the swarm must come to rest.
-/// With so few faults the [MaintenanceOracle] can demand a reason for every stop.
+/// With so few faults the [MaintenanceOracle] can demand a reason for every stop. In half of the
+/// seeds all hosts have the same files in their paths, so a drain can move the slots that use them.
 ///
 /// A seed is played in two worlds. The second keeps less history, or has wrong wall clocks that
 /// jump, or both. It may also have [FailedOperations] between the steps. It must start and stop the
@@ -64,6 +67,19 @@ public final class MaintenanceWorld {
         failures = new FailedOperations(this, random.split());
         cluster.onEngineRun = oracle::observe;
         cluster.onApplied = this::onApplied;
+        boolean hostsHaveSameFiles = seed % 10 >= 5;
+        if (hostsHaveSameFiles) {
+            cluster.hosts()
+                    .forEach(host -> host.engine.fetcher = call -> findSameFiles(host, call));
+        }
+    }
+
+    private EngineAnswer findSameFiles(SimHost host, EngineCall.FetchVolumes call) {
+        latest.task(call.task()).filter(_ -> call.copy().onlyCompares()).ifPresent(task -> {
+            log("host " + host.number + " has the files of " + task.containerName());
+            oracle.onSameFiles(task, host);
+        });
+        return new EngineAnswer.Done();
     }
 
     private void onApplied(Store.Applied applied) {
