@@ -102,16 +102,17 @@ enum Index {
     /// Returns whether a change of a task leaves all its keys, as most changes of its status do.
     /// It compares all that the indexes read of a task; the large parts only by identity.
     static boolean keepsKeys(Task before, Task after) {
-        return before.state().terminal() == after.state().terminal()
+        boolean hasSameState = before.state().terminal() == after.state().terminal()
                 && before.occupiesNode() == after.occupiesNode()
                 && before.desiredState() == after.desiredState()
-                && before.containerId().equals(after.containerId())
-                && before.nodeId().equals(after.nodeId()) && before.slot() == after.slot()
-                && before.networks() == after.networks() && before.spec() == after.spec()
-                && before.serviceId() == after.serviceId()
-                && before.serviceName().equals(after.serviceName())
-                && before.serviceLabels() == after.serviceLabels()
+                && before.containerId().equals(after.containerId());
+        boolean hasSamePlace = before.nodeId().equals(after.nodeId())
+                && before.slot() == after.slot() && before.networks() == after.networks()
                 && before.kept().equals(after.kept());
+        boolean hasSameService = before.serviceId() == after.serviceId()
+                && before.serviceName().equals(after.serviceName())
+                && before.serviceLabels() == after.serviceLabels() && before.spec() == after.spec();
+        return hasSameState && hasSamePlace && hasSameService;
     }
 
     /// The key of a name, or of the beginning of names.
