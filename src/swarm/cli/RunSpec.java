@@ -7,6 +7,7 @@ import swarm.cli.command.CommandException;
 import swarm.cli.command.HumanFormat;
 import swarm.cli.command.SpecPatch;
 import swarm.core.model.HostSettings;
+import swarm.core.model.KeptVolumes;
 import swarm.core.model.StackName;
 import swarm.core.model.Storage;
 import swarm.core.model.TaskSpec;
@@ -70,7 +71,12 @@ record RunSpec(Json.Obj service, RunPlace place, Instant now) {
             String value = service.obj("Spec").obj("Labels").str(label);
             labels = value.isEmpty() ? labels : labels.with(label, value);
         }
-        return place.node().isEmpty() ? labels : labels.with(Storage.LABEL, Storage.NONE.word());
+        if (place.node().isEmpty()) {
+            return labels;
+        }
+        labels = labels.with(Storage.LABEL, Storage.NONE.word());
+        return place.imageVolumes().isEmpty() ? labels
+                : labels.with(KeptVolumes.LABEL, place.imageVolumes());
     }
 
     /// The job gets a [StackName] of its own. So `db` means its stack's service, as it does for the

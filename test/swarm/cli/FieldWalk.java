@@ -28,7 +28,8 @@ public final class FieldWalk {
     static final Path TEST = TestPaths.dir();
     static final Map<String, String> LABELS = new TreeMap<>(Map.of("swarm.data", "shared",
             "swarm.data-wait", "forever", "swarm.devices", "/dev/null", "swarm.privileged", "true",
-            "swarm.publish-addr", "loopback", "swarm.resolve", "always", "swarm.shm-size", "1g"));
+            "swarm.publish-addr", "loopback", "swarm.resolve", "always", "swarm.shm-size", "1g",
+            "swarm.image-volumes", "swarm.image.id.db.1.0"));
 
     /// The target of the move.
     public interface Daemon {

@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import swarm.core.model.DataWait;
 import swarm.core.model.HostSettings;
+import swarm.core.model.KeptVolumes;
 import swarm.core.model.NameResolution;
 import swarm.core.model.Storage;
 import swarm.json.Json;
@@ -26,6 +27,7 @@ final class ServiceLosses {
             new Label(HostSettings.SHM_SIZE, "", "/dev/shm has the engine's default size"),
             new Label(NameResolution.LABEL, "", "its name is unknown while no task serves"),
             new Label(Storage.LABEL, "none|local", "tasks are replaced without regard to data"),
+            new Label(KeptVolumes.LABEL, "", "the image's volumes are empty"),
             new Label(DataWait.LABEL, "0s?", "the tasks of a lost node are replaced at once"));
     /// Docker's API has the member, but its swarm does not store it. (seen with 28.5)
     private static final int NEVER = Integer.MAX_VALUE;

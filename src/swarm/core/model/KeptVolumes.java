@@ -3,6 +3,8 @@ package swarm.core.model;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import swarm.json.Since;
 
@@ -19,13 +21,25 @@ public record KeptVolumes(Optional<NodeId> node, long number, @Since(15) List<St
     /// For a task that replaces others while they run, and so takes nothing from them.
     public static final KeptVolumes NONE = new KeptVolumes(Optional.empty(), -1, List.of());
     public static final String PREFIX = MoveNote.Kept.PREFIX + "image.";
+    /// Gives the job of `service run` the volumes of a slot. Its value is [NameParts#label].
+    public static final String LABEL = "swarm.image-volumes";
+    private static final Pattern LABEL_VALUE = Pattern.compile("(swarm\\.image\\..*\\.)(\\d{1,18})");
     /// `docker volume prune` deletes an unused volume only with this label.
     private static final String ANONYMOUS = "com.docker.volume.anonymous";
 
     /// The parts from which a node makes the names of a task's volumes.
     public record NameParts(String before, long number, String after) {
         public static Optional<NameParts> of(Task task, String cluster) {
+            Matcher lent = LABEL_VALUE.matcher(task.serviceLabels().getOrDefault(LABEL, ""));
+            if (lent.matches()) {
+                return Optional.of(
+                        new NameParts(lent.group(1), Long.parseLong(lent.group(2)), "." + cluster));
+            }
             return numberOf(task).map(number -> new NameParts(prefix(task), number, "." + cluster));
+        }
+
+        public String label() {
+            return before + number;
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import swarm.core.model.ImageVolume;
 import swarm.core.model.KeptVolumes;
+import swarm.core.model.NodeId;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
 import swarm.core.model.Volume;
@@ -42,6 +43,25 @@ public record SlotVolumes(SlotState slot) {
         }
         return sample.withKept(Optional.of(new KeptVolumes(last.get().node(), last.get().number(),
                 names(sample.withNode(last.get().node().orElseThrow())))));
+    }
+
+    /// Returns the [KeptVolumes#LABEL] for a job that is to see the files of the slot's task.
+    public Optional<String> label() {
+        return slot.last().filter(task -> task.status().keepsVolume())
+                .filter(task -> task.serves() || slot.service().isGlobal()).or(this::nextWithFiles)
+                .flatMap(task -> KeptVolumes.NameParts.of(task, ""))
+                .map(KeptVolumes.NameParts::label);
+    }
+
+    /// Returns the slot's home, or else the node with its volumes: a slot that has not run since
+    /// they were listed has no home yet.
+    public Optional<NodeId> node() {
+        return slot.record().home()
+                .or(() -> nextWithFiles().flatMap(Task::kept).flatMap(KeptVolumes::node));
+    }
+
+    private Optional<Task> nextWithFiles() {
+        return Optional.of(slot.nextTask()).filter(task -> !task.keptNames().isEmpty());
     }
 
     private boolean mayHaveHidden(Task old, Task next) {
