@@ -438,7 +438,7 @@ public final class SimEngine {
             return new EngineAnswer.Failed(EngineAnswer.Cause.REFUSED, "no bind source");
         }
         return new EngineAnswer.Created(addContainer(SimVolumes.withImageVolume(request), false),
-                List.of(), SimVolumes.imageVolumes(request), List.of());
+                List.of(), SimVolumes.declared(request), List.of());
     }
 
     private EngineAnswer start(SimContainer container, long now) {

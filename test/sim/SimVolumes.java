@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import swarm.core.engine.Container;
+import swarm.core.engine.DeclaredVolumes;
 import swarm.core.engine.EngineAnswer;
 import swarm.core.engine.EngineCall;
 import swarm.core.engine.EngineCall.ContainerRequest;
@@ -78,7 +79,11 @@ public final class SimVolumes {
     }
 
     /// Returns what becomes of the VOLUME of a container's image.
-    static List<ImageVolume> imageVolumes(ContainerRequest request) {
+    static DeclaredVolumes declared(ContainerRequest request) {
+        return new DeclaredVolumes(imageVolumes(request), "");
+    }
+
+    private static List<ImageVolume> imageVolumes(ContainerRequest request) {
         if (!request.spec().image().startsWith(IMAGE_WITH_VOLUME)) {
             return List.of();
         }
@@ -88,17 +93,17 @@ public final class SimVolumes {
         return List.of(request.kept().isPresent() ? ImageVolume.KEPT : ImageVolume.ANONYMOUS);
     }
 
-    /// Gives that VOLUME its mount, unless it has one.
+    /// Gives that VOLUME its mount, unless it has one, and the container the labels that tell it.
     static ContainerRequest withImageVolume(ContainerRequest request) {
-        if (imageVolumes(request).stream().allMatch(ImageVolume.MOUNTED::equals)) {
-            return request;
-        }
+        SortedMap<String, String> labels = declared(request).addedTo(request.labels());
         String name = request.kept().map(parts -> parts.before() + parts.number() + parts.after())
                 .orElse("anonymous-" + request.name());
         List<Mount> mounts = new ArrayList<>(request.spec().mounts());
-        mounts.add(KeptVolumes.mount(name, IMAGE_VOLUME));
+        if (!imageVolumes(request).stream().allMatch(ImageVolume.MOUNTED::equals)) {
+            mounts.add(KeptVolumes.mount(name, IMAGE_VOLUME));
+        }
         return new ContainerRequest(request.name(), request.spec().withMounts(mounts),
-                request.labels(), request.resources(), request.logDriver(), request.hostPorts(),
+                labels, request.resources(), request.logDriver(), request.hostPorts(),
                 request.address(), request.network(), request.networks(), request.files(),
                 request.host(), request.kept());
     }

@@ -29,7 +29,7 @@ public final class FieldWalk {
     static final Map<String, String> LABELS = new TreeMap<>(Map.of("swarm.data", "shared",
             "swarm.data-wait", "forever", "swarm.devices", "/dev/null", "swarm.privileged", "true",
             "swarm.publish-addr", "loopback", "swarm.resolve", "always", "swarm.shm-size", "1g",
-            "swarm.image-volumes", "swarm.image.id.db.1.0"));
+            "swarm.image-volumes", "id.db.1.0/"));
 
     /// The target of the move.
     public interface Daemon {

@@ -3,7 +3,6 @@ package swarm.core.engine;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
-import swarm.core.model.ImageVolume;
 import swarm.core.model.Node;
 import swarm.core.model.Placement;
 import swarm.core.model.Problem;
@@ -35,14 +34,14 @@ public sealed interface EngineAnswer {
 
     /// The id of the new container, and the engine's warnings about it. `problems` are the
     /// warnings of this daemon, not of the engine.
-    record Created(String containerId, List<String> warnings, List<ImageVolume> imageVolumes,
+    record Created(String containerId, List<String> warnings, DeclaredVolumes volumes,
             List<Problem> problems) implements EngineAnswer {
         public Created(String containerId) {
-            this(containerId, List.of(), List.of(), List.of());
+            this(containerId, List.of(), DeclaredVolumes.NONE, List.of());
         }
 
         public Created withProblem(Problem further) {
-            return new Created(containerId, warnings, imageVolumes,
+            return new Created(containerId, warnings, volumes,
                     Stream.concat(problems.stream(), Stream.of(further)).toList());
         }
     }

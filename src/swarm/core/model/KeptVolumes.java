@@ -16,30 +16,35 @@ import swarm.json.Since;
 /// the `number` and the path. The number changes when a slot without `names` leaves its last
 /// `node`, so that it finds no old files at its return.
 ///
+/// For a working directory, version 0.15.0 has added the id of the image to the checksum. The slot
+/// keeps such a volume, so `image` has that id; otherwise it is empty.
+///
 /// Departs: Docker gives each task new ones, and deletes them with it.
-public record KeptVolumes(Optional<NodeId> node, long number, @Since(15) List<String> names) {
+public record KeptVolumes(Optional<NodeId> node, long number, @Since(15) List<String> names,
+        @Since(15) String image) {
     /// For a task that replaces others while they run, and so takes nothing from them.
-    public static final KeptVolumes NONE = new KeptVolumes(Optional.empty(), -1, List.of());
+    public static final KeptVolumes NONE = new KeptVolumes(Optional.empty(), -1, List.of(), "");
     public static final String PREFIX = MoveNote.Kept.PREFIX + "image.";
     /// Gives the job of `service run` the volumes of a slot. Its value is [NameParts#label].
     public static final String LABEL = "swarm.image-volumes";
-    private static final Pattern LABEL_VALUE = Pattern.compile("(swarm\\.image\\..*\\.)(\\d{1,18})");
+    private static final Pattern LABEL_VALUE = Pattern.compile("(.*\\.)(\\d{1,18})/(.*)");
     /// `docker volume prune` deletes an unused volume only with this label.
     private static final String ANONYMOUS = "com.docker.volume.anonymous";
 
     /// The parts from which a node makes the names of a task's volumes.
-    public record NameParts(String before, long number, String after) {
+    public record NameParts(String before, long number, String image, String after) {
         public static Optional<NameParts> of(Task task, String cluster) {
             Matcher lent = LABEL_VALUE.matcher(task.serviceLabels().getOrDefault(LABEL, ""));
             if (lent.matches()) {
-                return Optional.of(
-                        new NameParts(lent.group(1), Long.parseLong(lent.group(2)), "." + cluster));
+                return Optional.of(new NameParts(PREFIX + lent.group(1),
+                        Long.parseLong(lent.group(2)), lent.group(3), "." + cluster));
             }
-            return numberOf(task).map(number -> new NameParts(prefix(task), number, "." + cluster));
+            return numberOf(task).map(number -> new NameParts(prefix(task), number,
+                    task.kept().orElse(NONE).image, "." + cluster));
         }
 
         public String label() {
-            return before + number;
+            return before.substring(PREFIX.length()) + number + "/" + image;
         }
     }
 
@@ -57,8 +62,9 @@ public record KeptVolumes(Optional<NodeId> node, long number, @Since(15) List<St
 
     /// Returns what the successors of a task get.
     public static KeptVolumes after(Task task, List<String> names) {
+        String found = task.status().volumeImage();
         return new KeptVolumes(task.nodeId(), numberOf(task).orElse(task.firstVersion().index()),
-                names);
+                names, found.isEmpty() ? task.kept().orElse(NONE).image : found);
     }
 
     /// Returns the beginning of the names of the volumes of a task's slot.

@@ -42,7 +42,7 @@ public record SlotVolumes(SlotState slot) {
             return sample;
         }
         return sample.withKept(Optional.of(new KeptVolumes(last.get().node(), last.get().number(),
-                names(sample.withNode(last.get().node().orElseThrow())))));
+                names(sample.withNode(last.get().node().orElseThrow())), last.get().image())));
     }
 
     /// Returns the [KeptVolumes#LABEL] for a job that is to see the files of the slot's task.

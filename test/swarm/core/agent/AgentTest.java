@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import sim.TestObjects;
+import sim.SimVolumes;
 import sim.worlds.AgentWorld;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineCall;
@@ -47,6 +48,23 @@ class AgentTest {
         desire("t1", TaskState.RUNNING);
         assertEquals("RUNNING started ", reportedStatus("t1"));
         assertEquals(100, world.task("t1").status().containerStatus().orElseThrow().pid());
+    }
+
+    @Test
+    void agentThatHasMissedTheCreationStillReportsTheVolumesOfTheImage() {
+        world.run(1_000);
+        world.change(List.of(new Change.Create(TestObjects.task("t1", "n1",
+                TestObjects.container(SimVolumes.IMAGE_WITH_VOLUME, "run"),
+                RestartPolicy.DEFAULTS))));
+        for (int ms = 0; ms < 5_000 && host.engine().containers().isEmpty(); ms++) {
+            world.run(1);
+        }
+        world.killAgent(host);
+        assertTrue(world.task("t1").state().before(TaskState.READY));
+        world.startAgent(host);
+        world.run(5_000);
+        assertEquals("RUNNING started ", reportedStatus("t1"));
+        assertTrue(world.task("t1").status().keepsVolume());
     }
 
     @Test

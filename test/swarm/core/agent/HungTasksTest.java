@@ -349,7 +349,7 @@ class HungTasksTest extends SteppedAgent {
             }
             case EngineCall.Create create -> {
                 put(name, new TreeMap<>(create.request().labels()), Container.State.CREATED);
-                return new EngineAnswer.Created(name, List.of(), List.of(), List.of());
+                return new EngineAnswer.Created(name);
             }
             case EngineCall.Start _ -> {
                 starts++;

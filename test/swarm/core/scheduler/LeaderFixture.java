@@ -63,6 +63,7 @@ public final class LeaderFixture {
     public boolean hasSameFiles;
     /// What the agents report about the image of each task.
     public List<ImageVolume> imageVolumes = List.of();
+    public String volumeImage = "";
     /// The release whose records all managers can read. The log gets nothing of a later one.
     public int release = Since.RELEASE;
     /// Log index of the last command.
@@ -322,7 +323,8 @@ public final class LeaderFixture {
                 : current.status().withContainer(new TaskStatus.ContainerStatus("c", 1, 0));
         status = status.withState(wallClock(), state, "").withAppliedAt(wallClock());
         write(new Change.Update(current.withStatus(state.terminal() ? status
-                : status.withImageVolumes(imageVolumes).withFence(getsFence(current)))));
+                : status.withImageVolumes(imageVolumes, volumeImage)
+                        .withFence(getsFence(current)))));
     }
 
     private boolean getsFence(Task task) {

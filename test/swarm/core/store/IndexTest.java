@@ -96,7 +96,7 @@ class IndexTest {
             Task task = task();
             TaskStatus status = new TaskStatus(null, any(List.of(TaskState.values())), null, null,
                     Optional.of(new TaskStatus.ContainerStatus(task.containerId(), turn, turn)),
-                    null, turn, null, null, 0, null, null, false);
+                    null, turn, null, null, 0, null, null, false, null);
             Task bare = new Task(task.id(), null, null, null, null, task.spec(), task.serviceId(),
                     task.slot(), task.nodeId(), status, task.desiredState(), task.networks(), null,
                     null, task.serviceName(), task.serviceLabels(), null, null, null);

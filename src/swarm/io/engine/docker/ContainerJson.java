@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import swarm.core.engine.Container;
+import swarm.core.engine.DeclaredVolumes;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.ContainerSpec;
 import swarm.core.model.HostSettings;
@@ -92,12 +93,14 @@ final class ContainerJson {
     private ContainerJson() { }
 
     /// Returns the whole body of POST /containers/create.
-    static Json.Obj create(EngineCall.ContainerRequest request, Local local) {
+    static Json.Obj create(EngineCall.ContainerRequest request, Local local,
+            DeclaredVolumes volumes) {
+        SortedMap<String, String> labels = volumes.addedTo(request.labels());
         ContainerSpec spec = request.spec();
         TreeMap<String, Exposed> exposed = new TreeMap<>();
         request.hostPorts().forEach(port -> exposed.put(port.targetKey(), new Exposed()));
         boolean hasClient = request.logDriver().filter(LogDriver::isClient).isPresent();
-        Json.Obj body = RecordCodec.toJson(new Body(local.image(), request.labels(), spec.env(),
+        Json.Obj body = RecordCodec.toJson(new Body(local.image(), labels, spec.env(),
                 spec.tty(), spec.openStdin() || hasClient, hasClient, spec.hostname(), spec.user(),
                 spec.dir(), spec.stopSignal(), seconds(spec.graceNs()), spec.command(), spec.args(),
                 spec.healthcheck(), exposed, hostConfig(request, local)), JsonView.API).asObj();

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import run.TestPaths;
 import swarm.core.engine.Container;
 import swarm.core.engine.EngineAnswer;
+import swarm.core.engine.DeclaredVolumes;
 import swarm.core.engine.EngineCall;
 import swarm.core.model.GenericResource;
 import swarm.core.model.HostSettings;
@@ -198,7 +199,8 @@ class ContainerJsonTest {
     private static Json.Obj created(EngineCall.ContainerRequest request, boolean labelled) {
         return ContainerJson.create(request, new ContainerJson.Local(request.spec().image(),
                 Path.of("/f"), labelled, List.of(""), Json.obj(),
-                new SharedSocket.Access(request.spec().mounts(), request.spec().groups())));
+                new SharedSocket.Access(request.spec().mounts(), request.spec().groups())),
+                DeclaredVolumes.NONE);
     }
 
     private static PortConfig port(String protocol, long target, long published) {
