@@ -2,15 +2,22 @@ package swarm.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import swarm.core.model.HostProbe;
+import swarm.core.model.ImageVolume;
+import swarm.core.model.KeptVolumes;
 import swarm.core.model.Node;
+import swarm.core.model.Task;
+import swarm.core.store.Change;
 
 /// What `status` offers, and what `move --no-copy --from` does, after the loss of the host `c`. It
 /// has a database, and the uploads of an application, its worker and a web server that reads them.
@@ -87,6 +94,31 @@ final class LostHostTest {
         site.type("service update -d --constraint-rm node.hostname==c worker");
         site.type("service move --no-copy --from c b");
         assertEquals("b b b b", hosts());
+    }
+
+    @Test void serviceWithOnlyTheVolumeOfItsImageIsOfferedTheLabelByName() {
+        site.leader.imageVolumes = List.of(ImageVolume.KEPT);
+        site.createOn("c", "cache", "--init");
+        Task task = site.leader.view.tasksOf(site.leader.view.serviceNamed("cache").get().id())
+                .getFirst();
+        site.createVolume("c", KeptVolumes.prefix(task) + "sum.cluster", Map.of());
+        site.type("node ls");
+        lose(false);
+        String words = site.type("status").replaceAll("\\s+", " ");
+        assertTrue(words.contains("swarm.data=none cache`"), words);
+        assertTrue(words.contains("! app, db, web, worker wait for their data on c."), words);
+    }
+
+    @Test void moveSaysOnceWhyItWaitsForAHostThatStillAnswers() {
+        lose(false);
+        site.leader.write(new Change.Update(
+                HostProbe.ANSWERS.storedIn(site.leader.view.node(site.swarm.id("c")).get())));
+        site.world.pausesMax = 20;
+        assertThrows(ScriptedEnvironment.Interrupted.class,
+                () -> site.attempt("service move --no-copy db.1 b"));
+        String said = site.world.err.toString();
+        assertEquals(1, said.lines().filter(line -> line.startsWith("db.1 is waiting")
+                && line.endsWith("or the node is drained or removed")).count(), said);
     }
 
     @Test void hostThatIsUpKeepsItsServices() {
