@@ -18,8 +18,11 @@ import swarm.core.store.Change;
 /// Leaves to others: which VOLUME of an image is kept (`io.engine.docker.ImageVolumes`).
 public record SlotVolumes(SlotState slot) {
     /// Returns the changes that give the slot and its running task the volumes that the node has
-    /// kept for it. A global slot never changes its node, and so needs no record of them.
+    /// kept for it. A global slot never changes its node, and so needs no record of their names.
     List<Change> decide(Task task, boolean mayStoreNames) {
+        if (task.slot() == 0 && task.status().volumeImage().isEmpty()) {
+            return List.of();
+        }
         KeptVolumes next = KeptVolumes.after(task,
                 mayStoreNames && keepsData(task) ? names(task) : List.of());
         List<Change> changes = new ArrayList<>();
@@ -84,6 +87,9 @@ public record SlotVolumes(SlotState slot) {
 
     /// The target of a move may not have listed its copies yet, so a task's own names stay.
     private List<String> names(Task task) {
+        if (task.slot() == 0) {
+            return List.of();
+        }
         List<Volume> listed = slot.view().volumeTable()
                 .withIdPrefix(Volume.key(task.nodeId().orElseThrow(), KeptVolumes.prefix(task)));
         return Stream.concat(task.keptNames().stream(), listed.stream().map(Volume::name))
