@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 
 /// Tasks and containers reach each other, also while tasks, daemons and hosts are lost.
 class OverlaySlow extends OverlayHosts {
-    /// Counts the requests that succeed and fail, in /ok and /failed. Each leaves a process behind,
-    /// so the container needs an init.
+    /// Counts the requests that succeed and fail, in /ok and /failed, and notes why in /errors. Each
+    /// leaves a process behind, so the container needs an init.
     private static final String LOOP = "while :; do "
-            + "if timeout 5 wget -q -O /dev/null http://%s/; then echo >>/ok; "
-            + "else echo >>/failed; fi; sleep 0.05; done";
+            + "if timeout 5 wget -q -O /dev/null http://%s/ 2>>/errors; then echo >>/ok; "
+            + "else echo exit $? at $(date) >>/errors; echo >>/failed; fi; sleep 0.05; done";
 
     @Order(1)
     @Test void servicesFindAndReachEachOtherOnAllHosts() throws IOException {
@@ -78,7 +78,8 @@ class OverlaySlow extends OverlayHosts {
         fault.run();
         awaitMore(root);
         exec(CLIENT, "client", "sh", "-c", "kill $(cat /pid)").ok();
-        assertEquals(0, count(root, "failed"), "requests failed of " + count(root, "ok"));
+        assertEquals(0, count(root, "failed"), "requests failed of " + count(root, "ok") + ": "
+                + Files.readString(root.resolve("errors")));
     }
 
     private static void awaitMore(Path root) throws IOException {
