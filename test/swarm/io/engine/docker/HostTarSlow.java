@@ -45,6 +45,16 @@ class HostTarSlow {
         }
     }
 
+    @Test void fullDiskIsNamedAlsoAfterAShortWrite() throws IOException {
+        sh("yes | head -c 300000 > source/rows; mount -t tmpfs -o size=100k none target");
+        try {
+            String message = assertThrows(IOException.class, this::copy).getMessage();
+            assertTrue(message.contains("space"), message);
+        } finally {
+            sh("umount target");
+        }
+    }
+
     @Test void aclsArrive() throws IOException {
         sh("setfacl -m u:4711:r source/rows; setfacl -dm g:4712:rx source");
         copy();
