@@ -98,7 +98,7 @@ final class LostHostTest {
 
     @Test void serviceWithOnlyTheVolumeOfItsImageIsOfferedTheLabelByName() {
         site.leader.imageVolumes = List.of(ImageVolume.KEPT);
-        site.createOn("c", "cache", "--init");
+        site.createOn("c", "cache", "--mount type=bind,src=/etc/cache,dst=/etc/cache,ro");
         Task task = site.leader.view.tasksOf(site.leader.view.serviceNamed("cache").get().id())
                 .getFirst();
         site.createVolume("c", KeptVolumes.prefix(task) + "sum.cluster", Map.of());

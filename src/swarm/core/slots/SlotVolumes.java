@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import swarm.core.model.ImageVolume;
 import swarm.core.model.KeptVolumes;
+import swarm.core.model.Node;
 import swarm.core.model.NodeId;
 import swarm.core.model.Storage;
 import swarm.core.model.Task;
@@ -85,14 +86,18 @@ public record SlotVolumes(SlotState slot) {
                 && slot.storage(task.withKept(Optional.empty())) == Storage.SHARED;
     }
 
-    /// The target of a move may not have listed its copies yet, so a task's own names stay.
+    /// A task that was placed for its data keeps its names, because the target of a move may not
+    /// have listed its copies yet. Any other follows its node's list while it runs.
     private List<String> names(Task task) {
         if (task.slot() == 0) {
             return List.of();
         }
         List<Volume> listed = slot.view().volumeTable()
                 .withIdPrefix(Volume.key(task.nodeId().orElseThrow(), KeptVolumes.prefix(task)));
-        return Stream.concat(task.keptNames().stream(), listed.stream().map(Volume::name))
-                .sorted().distinct().toList();
+        boolean followsList = task.generation().isEmpty() && task.serves()
+                && slot.view().nodeOf(task).filter(Node::reports).isPresent();
+        List<String> own = followsList ? List.of() : task.keptNames();
+        return Stream.concat(own.stream(), listed.stream().map(Volume::name)).sorted().distinct()
+                .toList();
     }
 }

@@ -96,11 +96,14 @@ final class DockerVolumes {
 
     private static EngineAnswer withBusy(TreeMap<String, Volume.Driver> volumes, DockerApi api,
             Timeouts timeouts) throws IOException {
-        EngineResponse running = api.call(timeouts, "GET", "/containers/json");
-        if (running.status() != 200) {
-            return running.asRefusal();
+        // COMPAT(0.17.0): list only the containers that run
+        boolean all = volumes.keySet().stream().anyMatch(its -> its.startsWith(KeptVolumes.PREFIX));
+        EngineResponse listed =
+                api.call(timeouts, "GET", "/containers/json" + (all ? "?all=1" : ""));
+        if (listed.status() != 200) {
+            return listed.asRefusal();
         }
-        for (Json item : running.json().asArr()) {
+        for (Json item : listed.json().asArr()) {
             Json.Obj container = item.asObj();
             // COMPAT(0.17.0): remove; a task of 0.15.0 has kept volumes for temporary files too
             container.arr("Mounts").stream().map(Json::asObj)
