@@ -24,6 +24,9 @@ import swarm.Program;
 /// back, while a client asks each host for the page of the example stack. node1 has the plain jar,
 /// node2 an installation by make, and node3 the bundle and no other Java. The way back is open
 /// only while a manager has the last release.
+///
+/// The hosts have ufw. `db` and the three replicas of `kv` have only their image's VOLUME, and the
+/// last release has moved the volume of `files`.
 class InstalledUpgradeSoak {
     /// Writes a line for each request to the file `$0`, until it is killed.
     private static final String LOAD = """
@@ -34,6 +37,22 @@ class InstalledUpgradeSoak {
                 done
             done > "$0" 2>&1
             """;
+
+    private static final String DATA = """
+            create='swarm service create -q --no-resolve-image --init --update-monitor 1s'
+            swarm node update --availability pause node1
+            swarm node update --availability pause node3
+            $create --name db rows sleep 1d
+            $create --name files --mount src=files,dst=/data busybox sleep 1d
+            swarm node update --availability active node1
+            swarm node update --availability active node3
+            $create --name kv --replicas 3 rows sleep 1d
+            swarm exec db.1 sh -c 'echo one > /data/rows'
+            swarm exec files.1 sh -c 'echo one > /data/rows'
+            swarm service move files.1 node3
+            swarm exec files.1 sh -c 'echo two > /data/rows'
+            """;
+    private static final int TASKS = 8;
 
     private final List<DebianHost> hosts = new ArrayList<>();
     private Path dir;
@@ -78,6 +97,37 @@ class InstalledUpgradeSoak {
 
         assertTrue(load.isAlive());
         assertEquals(List.of("answered"), Files.readAllLines(answers).stream().distinct().toList());
+        drainAndMove();
+        tryTheWayBackTooLate();
+    }
+
+    private void drainAndMove() throws IOException {
+        assertEquals("one", node(3).sh("swarm service run db cat /data/rows </dev/null"));
+        node(3).sh("swarm node update --availability drain node2");
+        Lab.await("node2 is empty", () -> node(2).sh("docker ps -q").isEmpty());
+        node(3).sh("swarm service wait --timeout 2m kv");
+        assertEquals("0/1", node(3).sh("swarm service ls -f name=db --format {{.Replicas}}"));
+        node(3).sh("""
+                swarm service move db node1
+                swarm node update --availability active node2
+                swarm service update -q --force files
+                """);
+        assertRows();
+    }
+
+    private void tryTheWayBackTooLate() throws IOException {
+        node(2).sh(Document.block("man/swarm-upgrade.7.md", "java -jar old/"));
+        String message = Document.block("man/swarm-upgrade.7.md", "the daemon cannot go on");
+        String pattern = message.strip().replaceAll("[0-9]+|\\.\\.\\.", ".*");
+        Lab.await("the log has the page's message", () ->
+                node(2).run("journalctl -u swarm | grep -E '" + pattern + "'").status() == 0);
+        type(2, "java -jar swarm.jar install", Program.VERSION);
+        assertRows();
+    }
+
+    private void assertRows() throws IOException {
+        assertEquals("one\ntwo",
+                node(2).sh("swarm exec db.1 cat /data/rows; swarm exec files.1 cat /data/rows"));
     }
 
     /// Gives each host the new jar, and in `old` a clone of the last release with jar and bundle.
@@ -94,12 +144,17 @@ class InstalledUpgradeSoak {
                 + "rm -r build/bundle test; cp \"$1\" ..", old.toString(),
                 BundleSoak.archive().toString()).ok();
         node(1).installPackages();
-        node(1).sh("cp swarm/swarm.jar .");
+        node(1).sh("""
+                cp swarm/swarm.jar .
+                mkdir image/data; tar -C image -c . | docker import -c 'VOLUME /data' - rows
+                apt-get install -y --no-install-recommends ufw
+                """);
         node(1).stop();
         node(1).copyTo(node(2));
         node(1).copyTo(node(3));
         for (DebianHost host : hosts) {
             host.start();
+            host.sh(Document.block("man/swarm-net.7.md", "ufw allow") + "\nufw --force enable");
         }
     }
 
@@ -118,6 +173,7 @@ class InstalledUpgradeSoak {
         node(2).sh(join);
         node(3).sh(join);
         node(3).sh("swarm stack deploy -c old/examples/stack.yml demo");
+        node(3).sh(DATA);
         awaitNoProblem(3);
     }
 
@@ -170,7 +226,7 @@ class InstalledUpgradeSoak {
         for (DebianHost host : hosts) {
             running.addAll(host.run("docker ps -q").ok().lines());
         }
-        assertEquals(3, running.size(), "the stack has three tasks");
+        assertEquals(TASKS, running.size());
         return running;
     }
 
