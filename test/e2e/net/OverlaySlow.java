@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /// Tasks and containers reach each other, also while tasks, daemons and hosts are lost.
 class OverlaySlow extends OverlayHosts {
-    /// Counts the requests that succeed and fail, in /ok and /failed, and notes why in /errors. Each
-    /// leaves a process behind, so the container needs an init.
+    /// Counts the requests that succeed and fail, in /ok and /failed, and notes why in /errors.
+    /// Each leaves a process behind, so the container needs an init.
     private static final String LOOP = "while :; do "
             + "if timeout 5 wget -q -O /dev/null http://%s/ 2>>/errors; then echo >>/ok; "
             + "else echo exit $? at $(date) >>/errors; echo >>/failed; fi; sleep 0.05; done";

@@ -12,7 +12,7 @@ final class MaintenanceSimulationSlow {
     /// that arrives after the order to stop (two), a drain despite `swarm.data-wait` (two), and an
     /// oracle that let no drain find the same files.
     private static final long[] SEEDS = {1, 2, 3, 4, 32, 44, 110, 273, 610, 6026, 7589,
-        17995396482355L, 17995396482438L, 17995505134439L};
+            17995396482355L, 17995396482438L, 17995505134439L};
 
     @Test void everythingHoldsInAllSeeds() {
         LongStream.of(SEEDS).forEach(seed -> assertDoesNotThrow(
