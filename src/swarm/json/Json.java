@@ -219,9 +219,10 @@ public sealed interface Json {
     /// without the regular expression, which would slow down lists on the command line.
     record Num(String spelling) implements Json {
         public Num {
-            boolean plain = !spelling.isEmpty()
-                    && (spelling.charAt(0) != '0' || spelling.length() == 1);
-            for (int at = 0; at < spelling.length() && plain; at++) {
+            int first = spelling.startsWith("-") ? 1 : 0;
+            boolean plain = spelling.length() > first
+                    && (spelling.charAt(first) != '0' || spelling.length() == first + 1);
+            for (int at = first; at < spelling.length() && plain; at++) {
                 plain = spelling.charAt(at) >= '0' && spelling.charAt(at) <= '9';
             }
             if (!plain

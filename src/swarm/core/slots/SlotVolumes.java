@@ -21,7 +21,8 @@ public record SlotVolumes(SlotState slot) {
     /// Returns the changes that give the slot and its running task the volumes that the node has
     /// kept for it. A global slot never changes its node, and so needs no record of their names.
     List<Change> decide(Task task, boolean mayStoreNames) {
-        if (task.slot() == 0 && task.status().volumeImage().isEmpty()) {
+        boolean hasNone = !task.status().keepsVolume() && slot.record().kept().isEmpty();
+        if (hasNone || task.slot() == 0 && task.status().volumeImage().isEmpty()) {
             return List.of();
         }
         KeptVolumes next = KeptVolumes.after(task,
@@ -30,8 +31,7 @@ public record SlotVolumes(SlotState slot) {
         if (!next.names().equals(task.keptNames())) {
             changes.add(new Change.Update(task.withKept(Optional.of(next))));
         }
-        Optional<KeptVolumes> stored = slot.record().kept();
-        if (stored.isPresent() ? !stored.get().equals(next) : task.status().keepsVolume()) {
+        if (!slot.record().kept().equals(Optional.of(next))) {
             slot.withRecord(slot.record().withKept(next)).save().ifPresent(changes::add);
         }
         return changes;
